@@ -14,8 +14,6 @@ const ONE_ACQUIRE_IN = 6;
 export const HOLD_TIMES_PER_TENURE = 10;
 export const renewedKeyOf = (tenure: number): string => `renewed${tenure}`;
 export const isRenewedKey = (key: string | null): boolean => /^renewed\d+$/.test(key ?? '');
-/** The keys on which the preflight tries renewals. */
-export const PREFLIGHT_KEYS = { repeated: 'tried1', renewed: 'tried2', control: 'tried3' };
 
 export const isGranted = ({ outcome, result }: Completion): boolean => outcome === 'ok' && result !== false;
 

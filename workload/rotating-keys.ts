@@ -22,6 +22,8 @@ export interface WorkloadParameters {
   readonly deletes?: boolean | undefined;
   /** How long a lease lasts, if that is known. */
   readonly holdMs?: number | undefined;
+  /** The most keys in the rotation, and the most write-once keys. The last keys of the rotation then stay in use. */
+  readonly keysMax?: number | undefined;
   /** The calls that replace the drawn operations. Probes avoid their keys and values. */
   readonly script?: readonly Invocation[] | undefined;
 }
@@ -82,9 +84,8 @@ export class RotatingKeys {
 
   /** A key outside the rotation, for use before it begins or after it has ended. */
   allocateExtraKey(): string {
-    const { operationsPerKey } = this.#parameters;
     const usesMax = Math.max(...this.#usesBySlot);
-    const rotated = usesMax === 0 ? 0 : (Math.floor(usesMax / operationsPerKey) + 1) * this.#usesBySlot.length;
+    const rotated = usesMax === 0 ? 0 : (this.#generationOf(usesMax) + 1) * this.#usesBySlot.length;
     if (usesMax === 0) this.#skipped++;
     const key = `k${rotated + this.#extra.length + 1}`;
     this.#extra.push(key);
@@ -96,7 +97,7 @@ export class RotatingKeys {
     if (this.#scripted !== undefined) return [...new Set([...this.#scripted, ...this.#extra])];
     const { operationsPerKey } = this.#parameters;
     const keys: string[] = [];
-    const generations = this.#usesBySlot.map((invoked) => Math.floor(invoked / operationsPerKey));
+    const generations = this.#usesBySlot.map((invoked) => this.#generationOf(invoked));
     for (let back = 0; generations.some((last) => last >= back); back++)
       generations.forEach((last, slot) => {
         if (last >= back) keys.push(this.#keyOf(slot, (last - back) * operationsPerKey));
@@ -111,7 +112,11 @@ export class RotatingKeys {
   }
 
   #keyOf(slot: number, invoked: number): string {
-    const generation = Math.floor(invoked / this.#parameters.operationsPerKey);
-    return `k${generation * this.#usesBySlot.length + slot + 1 + this.#skipped}`;
+    return `k${this.#generationOf(invoked) * this.#usesBySlot.length + slot + 1 + this.#skipped}`;
+  }
+
+  #generationOf(invoked: number): number {
+    const { operationsPerKey, keysMax = Infinity } = this.#parameters;
+    return Math.max(0, Math.floor(Math.min(invoked / operationsPerKey, keysMax / this.#usesBySlot.length - 1)));
   }
 }

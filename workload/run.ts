@@ -62,12 +62,12 @@ type RunnableWorkload = Omit<Workload, 'model'> & {
 export class WorkloadRun {
   readonly traits: WorkloadTraits;
   /** Whether the main phase deletes keys. The recovery never does, because it must leave something to read. */
-  deletes: boolean;
-  /** Whether the main phase renews leases. The preflight must first show that the client can. */
+  readonly deletes: boolean;
+  /** Whether the main phase renews leases. */
   renews = false;
   /** The operations that the workload has asked for, and that clients do not support. */
   readonly skipped = new Set<string>();
-  readonly writeOnceKeys = new WriteOnceKeys();
+  readonly writeOnceKeys: WriteOnceKeys;
   readonly #workload: RunnableWorkload;
   readonly #ownTraits: ReadonlyMap<string, OperationTraits>;
   /** The operations that clients support; null means all. */
@@ -101,6 +101,7 @@ export class WorkloadRun {
     this.traits = workload.traits ?? USER_WORKLOAD_TRAITS;
     this.#options = parameters.options ?? {};
     this.#workload = workload;
+    this.writeOnceKeys = new WriteOnceKeys(parameters.keysMax);
     this.#ownTraits = resolveDeclarations(workload.operations, typeof workload.model !== 'string');
     this.#scriptedNumbers = new Set(parameters.script?.flatMap(listNumbers));
     this.#supportedFunctions = operations;
@@ -134,13 +135,13 @@ export class WorkloadRun {
     return !isReadOnlyOperation(this.#drawSample(this.#createMainTurn(client, count, false, burst)));
   }
 
-  /** Draws the write for a write-once key. Null if the workload or the client has no such operation. */
+  /** Draws the write for a write-once key. Null if the workload or the client has no such operation, or no key is left. */
   drawWriteOnce(client: number): Invocation | null {
     for (let tries = 0; tries < SAMPLES; tries++) {
       const count = this.#writeOnceCount++;
       if (this.#drawSample(this.#createTurn(client, count)).f !== this.traits.writeOnceFunction) continue;
       const key = this.writeOnceKeys.allocate();
-      return this.#drawSupported({ ...this.#createTurn(client, count), key: () => key });
+      return key === null ? null : this.#drawSupported({ ...this.#createTurn(client, count), key: () => key });
     }
     return null;
   }
@@ -207,12 +208,6 @@ export class WorkloadRun {
   drawExample(): { readonly calls: readonly Invocation[]; readonly result: Json } | null {
     const example = this.#workload.example?.(this.#keys.allocateExtraKey());
     return example ? { calls: example.steps.map((step) => this.toInvocation(step)), result: example.result } : null;
-  }
-
-  /** Draws an operation as the workload has written it, on some of these keys. */
-  drawOnKeys(client: number, count: number, keys: readonly string[]): Invocation {
-    const turn = this.#createTurn(client, count);
-    return this.#drawSupported({ ...turn, key: () => keys[turn.draw(keys.length)] as string });
   }
 
   /** Later probes use a key that no operation has used before. */

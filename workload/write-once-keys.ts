@@ -12,8 +12,14 @@ export class WriteOnceKeys {
   readonly #keys = new Set<string>();
   /** A key whose write was refused is still empty. Using it again keeps an outage from adding thousands of keys. */
   readonly #refused: string[] = [];
+  readonly #keysMax: number;
 
-  allocate(): string {
+  constructor(keysMax = Infinity) {
+    this.#keysMax = keysMax;
+  }
+
+  allocate(): string | null {
+    if (this.#refused.length === 0 && this.#keys.size >= this.#keysMax) return null;
     const key = this.#refused.pop() ?? `k${FIRST_NUMBER + this.#keys.size}`;
     this.#keys.add(key);
     return key;

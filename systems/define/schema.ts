@@ -70,6 +70,14 @@ const systemOrNodeFields = {
   options: z.record(z.string(), option).optional(),
   raft: z.boolean().optional(),
   majorityServes: z.boolean().optional(),
+  leaderOnly: z.literal([true, false, 'writes'], 'must be true, false or "writes"').optional(),
+  limits: z
+    .strictObject({
+      keyBytes: z.number().int().min(0).optional(),
+      valueBytes: z.number().int().min(0).optional(),
+      keyCount: z.number().int().min(1).optional(),
+    })
+    .optional(),
   holdMs: z.union([holdTimeSchema, functionSchema], 'must be a number of milliseconds').optional(),
 };
 

@@ -13,6 +13,7 @@
  *     });
  */
 
+import type { Limits } from '../running-system.ts';
 import type { LevelName } from '../../checker/isolation/src/index.ts';
 import type { Json } from '../../history/operation.ts';
 
@@ -157,9 +158,19 @@ export interface System<O extends OptionDefaults = OptionDefaults> {
   readonly raft?: boolean;
   /**
    * True if a healthy majority must serve within `recoveryMs` while the other nodes are down or cut off. Default: true
-   * with `raft: true`.
+   * with `raft: true`, or with a `failoverMs` above 0.
    */
   readonly majorityServes?: boolean;
+  /**
+   * True if only the leader serves, or `'writes'` if only it takes writes. Otherwise every node must serve, unless the
+   * client says `NotDone`.
+   */
+  readonly leaderOnly?: boolean | 'writes';
+  /**
+   * What the store takes: `{ keyBytes: 250, valueBytes: 1000, keyCount: 5000 }`. `valueBytes: 0` means only numbers.
+   * Without a limit, keys and values may be texts, long and many.
+   */
+  readonly limits?: Limits;
   /**
    * What an administrator can ask of the store, for the faults that need it. Each function must throw if it is
    * refused. It mostly gets the leader, but any node may be asked to compact or to change the members.

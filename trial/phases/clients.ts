@@ -18,13 +18,14 @@ import type { WorkloadRun } from '../../workload/run.ts';
 import type { NodeId } from '../../world/world.ts';
 import { DataEncoding, withEncoding } from '../shapes/encoding.ts';
 import type { ShapeFindings } from '../shapes/findings.ts';
-import { shapesOf } from '../shapes/shapes.ts';
+import { sentShapesOf } from '../shapes/shapes.ts';
 import { modelOf, systemOf } from '../spec/definitions.ts';
 import { holdMsOf } from '../spec/hold-time.ts';
 import type { CompleteSpec } from '../spec/schema.ts';
 import { clientNodesOf } from '../spec/spec.ts';
 import { checksForMissingData } from '../verdict/judging.ts';
 import { awaitCallback, type Coroutine, runConcurrently } from './coroutine.ts';
+import type { Deadlines } from './deadlines.ts';
 import { LeaseHolders } from './lease-holders.ts';
 
 export type DriverRecorder = Pick<Recorder, 'invoke' | 'complete' | 'fault' | 'overloaded'>;
@@ -39,6 +40,7 @@ export interface TrialContext {
   readonly workload: WorkloadRun;
   readonly recorder: DriverRecorder;
   readonly clients: Clients;
+  readonly deadlines: Deadlines;
 }
 
 /** One client. It gets a new process number with each new connection. */
@@ -100,7 +102,7 @@ export class Clients {
   readonly redirectedFrom = new Map<number, NodeId>();
   /** Undefined if the trial's data is plain. */
   readonly shaped: ShapeFindings | undefined;
-  readonly #trial: Omit<TrialContext, 'clients'>;
+  readonly #trial: Omit<TrialContext, 'clients' | 'deadlines'>;
   readonly #model: string | UserModel;
   readonly #keepsHistory: boolean;
   readonly #leaseHolders: LeaseHolders | null;
@@ -109,10 +111,10 @@ export class Clients {
   #haveFinalReadsBegun = false;
   #onIdle: (() => void) | null = null;
 
-  constructor(trial: Omit<TrialContext, 'clients'>) {
+  constructor(trial: Omit<TrialContext, 'clients' | 'deadlines'>) {
     this.#trial = trial;
     this.#model = modelOf(trial.spec);
-    const shapes = shapesOf(trial.spec);
+    const shapes = sentShapesOf(trial.spec);
     const isForUserWorkload = trial.spec.shapes !== undefined && trial.workload.traits.hasOwnRules;
     this.shaped = shapes && { encoding: new DataEncoding(shapes, isForUserWorkload) };
     this.nodes = systemOf(trial.spec).roles
@@ -161,13 +163,12 @@ export class Clients {
     );
   }
 
-  /** Runs and records one operation. `toRecord` may alter the answer for the history; `done` gets the original. */
+  /** Runs and records one operation. */
   runOperation(
     client: TrialClient,
     invocation: Invocation,
     timeoutNs: number,
     done: (answer: ClientAnswer) => void,
-    toRecord = (answer: ClientAnswer) => answer,
   ): void {
     if (this.#stopped) return;
     if (this.#leaseHolders?.wouldReenter(client.connection, invocation)) this.reconnect(client);
@@ -190,7 +191,7 @@ export class Clients {
     let recorded: Operation | null = null;
     const onAnswer = (answer: ClientAnswer): void => {
       if (this.#stopped) return;
-      const { outcome, result, error } = workload.onCompleted(client.number, invocation, toRecord(answer));
+      const { outcome, result, error } = workload.onCompleted(client.number, invocation, answer);
       client.completedAt = Math.max(clock.now(), invokedAt);
       const completion = { outcome, result, error, completedAt: client.completedAt, node: this.#nodeToRecord(answer) };
       if (unrecorded !== null) Object.assign(unrecorded, completion);
@@ -216,7 +217,7 @@ export class Clients {
       this.#notifyIfIdle();
     };
     client.connection.invoke(this.#toRequest(invocation), timeoutNs, onAnswer, (answer) => {
-      if (recorded !== null) this.#completeLate(client, recorded, toRecord(answer));
+      if (recorded !== null) this.#completeLate(client, recorded, answer);
     });
   }
 
@@ -275,12 +276,11 @@ export class Clients {
     client: TrialClient,
     invocation: Invocation,
     failures = 0,
-    toRecord?: (answer: ClientAnswer) => ClientAnswer,
   ): Coroutine<ClientAnswer> {
     return awaitCallback((done) => {
       const invokedAt = this.#trial.system.world.clock.now();
       const onAnswer = (answer: ClientAnswer) => done(this.#markTimeout(answer, invokedAt, failures));
-      this.runOperation(client, invocation, this.faultFreeTimeoutNs(failures), onAnswer, toRecord);
+      this.runOperation(client, invocation, this.faultFreeTimeoutNs(failures), onAnswer);
     });
   }
 

@@ -17,7 +17,7 @@ export function* awaitCallback<Result = void>(start: (done: (result: Result) => 
 export const sleep = (clock: Clock, delayNs: number): Coroutine => awaitCallback((done) => clock.after(delayNs, done));
 
 /** Runs the tasks concurrently and waits for all of them. */
-export function runConcurrently(tasks: readonly Coroutine[]): Coroutine {
+export function runConcurrently(tasks: readonly Coroutine<unknown>[]): Coroutine {
   return awaitCallback((done) => {
     let left = tasks.length;
     if (left === 0) done();
@@ -26,7 +26,7 @@ export function runConcurrently(tasks: readonly Coroutine[]): Coroutine {
 }
 
 /** Runs the coroutine to its end, or until `isCancelled` says so. */
-export function runCoroutine(coroutine: Coroutine, done: () => void, isCancelled = (): boolean => false): void {
+export function runCoroutine(coroutine: Coroutine<unknown>, done: () => void, isCancelled = (): boolean => false): void {
   const resume = (result: unknown): void => {
     if (isCancelled()) return;
     const next = coroutine.next(result);

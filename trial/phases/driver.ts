@@ -1,7 +1,7 @@
 /**
  * Takes a started system through the phases of a trial:
  * 1. start: all clients connect.
- * 2. preflight: without faults, each kind of operation must work. Then any bulk keys are loaded (../shapes/bulk.ts).
+ * 2. preflight: without faults, all that the system promises must work. Then any bulk keys are loaded (../shapes/).
  * 3. main phase: the workload runs while the nemesis injects faults.
  * 4. recovery: after healing, the system must serve again.
  * 5. final reads: acknowledged data must still be readable. A restart or a failover may follow (final-faults.ts), and
@@ -25,7 +25,9 @@ import type { Workload } from '../../workload/workload.ts';
 import type { FaultHook, NodeId } from '../../world/world.ts';
 import { BulkKeys } from '../shapes/bulk.ts';
 import type { ShapeFindings } from '../shapes/findings.ts';
-import { runShapePreflight } from '../shapes/preflight.ts';
+import { checkLengths, suggestPlainData } from '../shapes/check-lengths.ts';
+import type { ShapeFailure } from '../shapes/insist.ts';
+import { fitShapes, keysMaxOf } from '../shapes/limits.ts';
 import { systemOf } from '../spec/definitions.ts';
 import { mayDelete } from '../spec/deletes.ts';
 import { holdMsOf } from '../spec/hold-time.ts';
@@ -38,7 +40,9 @@ import { type FinalReads, foundEverything, runFinalReads } from './final-reads.t
 import { runFinalWatches } from './final-watches.ts';
 import { MainPhase } from './main-phase.ts';
 import { type Outage, OutageClock } from './outages/outage-clock.ts';
-import { buildPreflightMismatch, type PreflightResult, runPreflight } from './preflight.ts';
+import { Deadlines } from './deadlines.ts';
+import { buildMismatch } from './mismatch.ts';
+import { type PreflightResult, runPreflight } from './preflight.ts';
 import type { ServingNodeCounts } from './probe.ts';
 import {
   awaitLateReplies,
@@ -52,7 +56,7 @@ import {
   retryFailingMethods,
   writeUsedKeys,
 } from './recovery.ts';
-import { findObstacleInSpec, type RenewalObstacle } from './renewals/try-renewal.ts';
+import { findRenewalObstacle } from './renewals/obstacle.ts';
 import { examinesReplicas } from './replica-reads.ts';
 import { watchSeenSites } from './seen-sites.ts';
 import { connectClients } from './start.ts';
@@ -75,22 +79,11 @@ export interface TrialProgress {
 }
 
 /** What the phases proved. An optional field is missing if its phase did not run, or found nothing of the kind. */
-export interface DriveResult {
+export interface DriveResult extends PreflightResult {
   readonly operations: number;
   readonly ok: number;
   /** Not every client could connect, so the main phase never began. */
   readonly neverServed: boolean;
-  /** A call showing that the client and the store do not work together. It blames the test setup, not the store. */
-  readonly clientMismatch?: PreflightMismatch;
-  /** That call may be to a method with another meaning than the workload's. */
-  readonly isMethodForeign?: boolean;
-  /** How many nodes served each kind of operation in the preflight. */
-  readonly servingNodeCounts?: ServingNodeCounts;
-  /** A kind of change, if the preflight has waited in vain for any to succeed. */
-  readonly unservedChange?: string | undefined;
-  /** Why the preflight turned deletes off. */
-  readonly unusableDelete?: PreflightMismatch;
-  readonly renewalObstacle?: RenewalObstacle | undefined;
   /** The trial ended in the preflight, so its client may yet have turned out to be mistaken. */
   readonly isClientUnproven?: boolean;
   /** When the clients began and when they were told to stop. */
@@ -164,7 +157,7 @@ export class Driver {
   /** Stops the world's background faults. */
   readonly #stopBackgroundFaults: () => void;
   readonly #result: { -readonly [field in keyof DriveResult]: DriveResult[field] };
-  #bulk: BulkKeys | undefined;
+  readonly #bulk: BulkKeys;
   #sentBefore = 0;
   #isSharded = false;
   /** The outage that ended the main phase, or was under way at its end. */
@@ -179,9 +172,11 @@ export class Driver {
     onFinished: (result: DriveResult) => void,
     stopBackgroundFaults: () => void = () => {},
   ) {
-    const parameters = { ...spec, deletes: mayDelete(spec), holdMs: holdMsOf(spec) };
+    const parameters = { ...spec, deletes: mayDelete(spec), holdMs: holdMsOf(spec), keysMax: keysMaxOf(spec) };
     const parts = { spec, system, recorder, workload: new WorkloadRun(workload, parameters, system.operations) };
-    this.#trial = { ...parts, clients: new Clients(parts) };
+    const deadlines = new Deadlines(system.world.clock, spec.recoveryMs);
+    this.#trial = { ...parts, clients: new Clients(parts), deadlines };
+    this.#bulk = new BulkKeys(this.#trial);
     this.#mainPhase = new MainPhase(this.#trial);
     this.outageClock = new OutageClock(this.#trial, {
       lostNodes: this.#mainPhase.lostNodes,
@@ -208,12 +203,6 @@ export class Driver {
   start(earlierPreflight?: PreflightResult): void {
     Object.assign(this.#result, earlierPreflight);
     this.#run(this.#runPhases());
-  }
-
-  /** For a spec with shapes, this is their preflight. */
-  startPreflightOnly(): void {
-    this.#result.abandoned = this.#trial.clients.shaped === undefined;
-    this.#run(this.#result.abandoned ? this.#runPreflight() : this.#runShapePreflight());
   }
 
   /** Ends the main phase now. The other phases follow. */
@@ -272,14 +261,13 @@ export class Driver {
       // In most systems a node that refuses clients may just be a follower, so the preflight decides.
       result.neverServed = !(yield* connectClients(this.#trial)) && system.connectingProvesService;
       if (startsFaultFree && result.neverServed) return;
-      if (startsFaultFree) yield* this.#runPreflight();
+      if (startsFaultFree || spec.onlyPreflight) yield* this.#runPreflight();
     }
-    if (result.clientMismatch !== undefined) return;
-    // A separate preflight serves many specs, so this one may rule out what the client can do.
-    const obstacleInSpec = findObstacleInSpec(this.#trial);
-    if (obstacleInSpec !== null) result.renewalObstacle = obstacleInSpec;
-    this.#trial.workload.renews = result.renewalObstacle === null;
-    if (!spec.idle && !result.neverServed) yield* this.#loadBulkKeys();
+    if (this.#hasFailed()) return;
+    if (!spec.idle && !result.neverServed) yield* this.#applyShapes();
+    if (this.#hasFailed()) return;
+    if (spec.onlyPreflight) return yield* this.#endPreflight();
+    this.#trial.workload.renews = findRenewalObstacle(spec) === null;
     const { traffic } = system;
     if (traffic !== undefined) yield* awaitCallback((done) => traffic.settle(done));
     this.#sentBefore = traffic?.sent ?? 0;
@@ -288,7 +276,7 @@ export class Driver {
     this.#phase = 'ordeal';
     result.firstMainIndex = clients.invoked;
     result.mainBeganAt = clock.now();
-    // The preflights judge their own calls, and may find that a method has another meaning.
+    // The preflight has judged its own calls.
     clients.firstMistake = undefined;
     // If simulated background faults were too harsh for the start, go on to see whether the system serves without them.
     if (!result.neverServed) yield* this.#mainPhase.run(this.outageClock);
@@ -304,8 +292,7 @@ export class Driver {
     result.healedAt = clock.now();
     yield* clients.awaitIdle();
     this.#countTraffic(false);
-    const hasFailed = result.outage !== undefined || result.clientMismatch !== undefined;
-    if (!result.abandoned && !spec.idle && !hasFailed) yield* this.#recoverAndRead();
+    if (!result.abandoned && !spec.idle && !this.#hasFailed()) yield* this.#recoverAndRead();
     const unavailableNodes = result.outage?.nodes ?? (result.finalReads?.unreadable && this.#currentMembers());
     if (unavailableNodes) yield* this.#examine(unavailableNodes);
     if (unavailableNodes) result.unfinishedChange = system.operator.unfinishedChange?.() ?? null;
@@ -356,35 +343,55 @@ export class Driver {
     this.#result.peersSilent = traffic.sentBetweenNodes === 0;
   }
 
-  *#runPreflight(preflight = runPreflight): Coroutine {
+  #hasFailed(): boolean {
+    return this.#result.outage !== undefined || this.#result.clientMismatch !== undefined;
+  }
+
+  /** A built-in workload is first tried with plain data, so that a mistake in the client is not taken for a limit. */
+  *#runPreflight(): Coroutine {
+    const trial = this.#trial;
+    const result = this.#result;
+    const encoding = trial.clients.shaped?.encoding;
+    const beginsPlain = !trial.workload.traits.hasOwnRules;
     this.#phase = 'preflight';
-    this.#result.isClientUnproven = !systemOf(this.#trial.spec).hasTrustedClient;
-    Object.assign(this.#result, yield* preflight(this.#trial, this.onPreflightError), { isClientUnproven: false });
+    result.isClientUnproven = !systemOf(trial.spec).hasTrustedClient;
+    if (encoding) encoding.pinsPlainKeys = beginsPlain;
+    Object.assign(result, yield* runPreflight(trial, this.onPreflightError), { isClientUnproven: false });
+    if (encoding === undefined) return;
+    encoding.pinsPlainKeys = false;
+    if (result.clientMismatch === undefined) this.#recordShapes(yield* checkLengths(trial, encoding, this.#bulk));
+    else if (!beginsPlain)
+      result.clientMismatch = { ...result.clientMismatch, hint: suggestPlainData(trial, encoding.shapes) };
   }
 
-  *#runShapePreflight(): Coroutine {
-    const { system, clients } = this.#trial;
-    const bulk = new BulkKeys(this.#trial);
-    this.#bulk = bulk;
-    yield* this.#runPreflight((trial) => runShapePreflight(trial, bulk));
-    if (this.#result.clientMismatch !== undefined) return;
-    this.#result.healedAt = this.#result.mainEndedAt = system.world.clock.now();
-    // A user's workload has had its final reads.
-    yield* clients.recording ? this.#recoverAndRead() : this.#recover();
-  }
-
-  *#loadBulkKeys(): Coroutine {
-    const { shaped } = this.#trial.clients;
-    const count = shaped?.encoding.shapes.bulkKeys;
-    if (shaped === undefined || count === undefined) return;
-    this.#bulk = new BulkKeys(this.#trial);
+  /** Leaves out the lengths that the client refuses, and loads the bulk keys. */
+  *#applyShapes(): Coroutine {
+    const { clients, workload } = this.#trial;
+    const { shaped } = clients;
+    // The values that a user's workload has written in the preflight must keep their lengths.
+    if (shaped === undefined || workload.traits.hasOwnRules) return;
+    const { encoding } = shaped;
+    encoding.shapes = fitShapes(encoding.shapes, this.#result.refusedLengths ?? {});
+    const { bulkKeys } = encoding.shapes;
+    if (bulkKeys === undefined) return;
     shaped.bulk = this.#bulk.result;
-    yield* this.#bulk.load(count);
+    this.#recordShapes(yield* this.#bulk.load(bulkKeys));
+  }
+
+  #recordShapes(found: ShapeFailure | null): void {
+    Object.assign(this.#result, found);
+    this.#result.healedAt = this.#result.mainEndedAt = this.#trial.system.world.clock.now();
+  }
+
+  /** Ends a trial that is only a preflight. Long keys and values are read once more. */
+  *#endPreflight(): Coroutine {
+    if (this.#trial.clients.shaped === undefined) this.#result.abandoned = true;
+    else yield* this.#recoverAndRead();
   }
 
   *#checkBulkKeys(): Coroutine {
     const { finalReads, recoveredAfterNs, servingNodeCounts } = this.#result;
-    if (this.#bulk === undefined || finalReads?.unreadable !== null || recoveredAfterNs === null) return;
+    if (this.#trial.clients.shaped === undefined || finalReads?.unreadable !== null || recoveredAfterNs === null) return;
     const unreadable = yield* this.#bulk.check(this.#currentMembers(), servingNodeCounts);
     this.#result.finalReads = { ...finalReads, unreadable };
   }
@@ -423,15 +430,14 @@ export class Driver {
 
   /** Waits until the system serves again. False if it does not. An outage that began earlier gets no new time. */
   *#recover(outageSince?: number): Coroutine<boolean> {
-    const { system, workload, clients } = this.#trial;
-    const takesNewKeys = workload.agreesInMs === null && !clients.shaped?.mayBeFull;
+    const { system, workload } = this.#trial;
     const since = outageSince ?? this.outageClock.findUnfinishedRestart() ?? system.world.clock.now();
     const outage =
       (yield* awaitSteadyNodes(this.#trial, this.#intactNodes())) ??
       (yield* awaitOtherRoles(this.#trial, this.#intactNodes(), since)) ??
       (yield* this.#provesByConnecting()
         ? recoverByConnecting(this.#trial)
-        : this.#probeWith(takesNewKeys ? workload.unconditionalKinds() : workload.kinds().reads, since));
+        : this.#probeWith(workload.agreesInMs === null ? workload.unconditionalKinds() : workload.kinds().reads, since));
     if (outage === null) this.#result.recoveredAfterNs ??= system.world.clock.now() - this.#result.healedAt;
     else this.#recordOutage(outage);
     return outage === null;
@@ -493,7 +499,7 @@ export class Driver {
     const neverWorked = result.servingNodeCounts === undefined && this.#trial.clients.changedKeys.size === 0;
     const { hasTrustedClient } = systemOf(this.#trial.spec);
     if (exchange !== null && !hasTrustedClient && (neverWorked || exchange.answer.isMistake))
-      result.clientMismatch = buildPreflightMismatch(this.#trial, exchange);
+      result.clientMismatch = buildMismatch(this.#trial, exchange);
     else result.outage = outage;
   }
 
@@ -534,8 +540,6 @@ export class Driver {
       Object.assign(this.#result, { changes: this.#mainPhase.changes, writes: clients.changeCount });
     if (system.elections !== undefined) this.#result.elections = system.elections();
     if (clients.shaped !== undefined) this.#result.shaped = clients.shaped;
-    // The preflight of shapes goes on after the client has worked.
-    if (clients.shaped?.limits !== undefined) this.#result.isClientUnproven = false;
     if (clients.timedOut.size > 0) this.#result.timedOut = clients.timedOut;
     if (clients.redirectedFrom.size > 0) this.#result.redirectedFrom = clients.redirectedFrom;
     clients.stop();

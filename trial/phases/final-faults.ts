@@ -90,18 +90,19 @@ export class FinalFaults {
   }
 
   *#awaitReads(nodes: readonly NodeId[], kill: FaultRecord): Coroutine<RecoveryOutage | null> {
-    const { spec, system, workload } = this.#trial;
-    const { clock } = system.world;
-    const since = clock.now();
-    const failoverNs = (systemOf(spec).failoverMs ?? GUESSED_FAILOVER_MS) * MS;
-    const deadline = since + Math.min(FAILOVER_TIMES_MAX * failoverNs, spec.recoveryMs * MS);
+    const trial = this.#trial;
+    const { spec, system, workload, deadlines } = trial;
+    const since = system.world.clock.now();
+    const { failoverMs = GUESSED_FAILOVER_MS } = systemOf(spec);
     const [kind = ''] = workload.kinds().reads;
-    const survey: ProbeSurvey = new Map();
-    while (clock.now() < deadline && findServingNodes(survey, kind).length === 0) {
-      yield* sleep(clock, failoverNs / 2);
-      yield* probeNodes(this.#trial, nodes, [kind], survey);
+    function* probe(): Coroutine<'unserved' | null> {
+      const survey: ProbeSurvey = new Map();
+      yield* sleep(system.world.clock, (failoverMs / 2) * MS);
+      yield* probeNodes(trial, nodes, [kind], survey);
+      return findServingNodes(survey, kind).length === 0 ? 'unserved' : null;
     }
-    if (findServingNodes(survey, kind).length > 0 && !this.#provesMajority()) return null;
+    const limitMs = Math.min(FAILOVER_TIMES_MAX * failoverMs, spec.recoveryMs);
+    if ((yield* deadlines.retry(probe, { limitMs, pauseNs: () => 0 })) === null && !this.#provesMajority()) return null;
     const majority = this.#outageClock.findMajority([kill]);
     return majority && (yield* confirmOutage(this.#trial, () => nodes, null, { since, majority }));
   }

@@ -11,13 +11,13 @@ import { CONVERGENCE_WAIT_MS } from '../../checker/models/whole/convergence.ts';
 import { keysOf } from '../../history/declarations/keys-and-values.ts';
 import type { Invocation } from '../../history/operation.ts';
 import { MS } from '../../history/time-units.ts';
+import type { ClientAnswer } from '../../systems/running-system.ts';
 import type { NodeId } from '../../world/world.ts';
 import { systemOf } from '../spec/definitions.ts';
 import { buildJudgeOptions, checksForMissingData } from '../verdict/judging.ts';
 import type { TrialClient, TrialContext } from './clients.ts';
 import { type Coroutine, runConcurrently, sleep } from './coroutine.ts';
 import { type AnsweredCall, PROBE_PAUSE_NS, type ServingNodeCounts } from './probe.ts';
-import { isReadableInParts } from './range-parts.ts';
 import { isPastEnd, mayHoldChange } from './read-demands.ts';
 import { canRepeatFinalReads, countRequiredNodes, readThroughEachNode, type UnreadableData } from './replica-reads.ts';
 
@@ -35,7 +35,6 @@ export interface FinalReads {
 /** After this many tries, a read pauses between tries, and moves from node to node. */
 const QUICK_TRIES = 5;
 const BEHIND_PAUSE_NS = 250 * MS;
-const PAUSE_MAX_NS = 1000 * MS;
 const ROUND_PAUSE_MAX_NS = 2000 * MS;
 
 export function* runFinalReads(
@@ -44,13 +43,13 @@ export function* runFinalReads(
   asksEachNode = false,
   servingBeforeFaults?: ServingNodeCounts,
 ): Coroutine<FinalReads> {
-  const { spec, system, workload, clients } = trial;
+  const { spec, system, workload, clients, deadlines } = trial;
   const { clock } = system.world;
   // How long an eventually consistent workload's nodes may take to agree. Null for other workloads.
   const { agreesInMs: convergenceMs } = workload;
   const { withRealClock = (work) => work() } = system;
   const waitedMs = Math.max(spec.recoveryMs, workload.traits.statesAgreeTime ? (convergenceMs ?? 0) : 0);
-  const reader = new FinalReader(trial, nodes, waitedMs * MS);
+  const reader = new FinalReader(trial, nodes, waitedMs);
   const baseOptions = buildJudgeOptions(spec);
   const optionsAfterWait = { ...baseOptions, waitedMs };
   const mayRepeatReads = checksForMissingData(spec) && workload.finalOperations().length > 0;
@@ -60,9 +59,9 @@ export function* runFinalReads(
   // A job whose worker failed halfway looks done, until another worker takes it over.
   if (baseOptions.expect?.includes('exactly-once') && spec.schedule.length > 0)
     yield* sleep(clock, (systemOf(spec).failoverMs || CONVERGENCE_WAIT_MS) * MS);
-  for (let round = 0; ; round++) {
+  let result: FinalReads | undefined;
+  function* readRound(_: number, isLast: boolean): Coroutine<'missing' | null> {
     const lastRoundStart = clients.invoked;
-    const isLast = clock.now() > reader.deadline;
     yield* reader.readEverything();
     const [failedEverywhere = null] = reader.unreadable.values();
     // If a read had to turn to another node, the first may be a replica that has lost the ability to serve that key.
@@ -77,26 +76,25 @@ export function* runFinalReads(
         : undefined;
     const servingNodes = asksEachNode ? replicaReads?.servingNodes : undefined;
     const unreadable = failedEverywhere ?? replicaReads?.unreadable ?? null;
-    const buildResult = (judgeOptions: JudgeOptions | null): FinalReads => ({
-      lastRoundStart,
-      keysRead: reader.keysRead.size,
-      servingNodes,
-      unreadable,
-      judgeOptions,
-    });
-    if (unreadable !== null && convergenceMs === null) return buildResult(null);
-    if (!mayRepeatReads) return buildResult(baseOptions);
-    if (isLast) return buildResult(optionsAfterWait);
+    const end = (judgeOptions: JudgeOptions | null): null => {
+      result = { lastRoundStart, keysRead: reader.keysRead.size, servingNodes, unreadable, judgeOptions };
+      return null;
+    };
+    if (unreadable !== null && convergenceMs === null) return end(null);
+    if (!mayRepeatReads) return end(baseOptions);
+    if (isLast) return end(optionsAfterWait);
     // A malformed answer must not end the wait, or a store that is only late would be accused of a loss.
     const judged = withRealClock(() => judgeWellFormed(clients.history, optionsAfterWait));
-    if (judged instanceof Error) return buildResult(baseOptions);
+    if (judged instanceof Error) return end(baseOptions);
     const { verdict } = judged;
-    if (!mayStillPass(verdict) && !verdict.anomalies.some(isAbsence)) return buildResult(baseOptions);
-    const leftNs = reader.deadline - clock.now();
+    if (mayStillPass(verdict)) return 'missing';
+    if (!verdict.anomalies.some(isAbsence)) return end(baseOptions);
     // Another anomaly already makes this a violation, so do not wait for the missing data.
-    if (leftNs >= 0 && !mayStillPass(verdict)) return buildResult(null);
-    if (leftNs >= 0) yield* sleep(clock, Math.min(PROBE_PAUSE_NS * 2 ** round, ROUND_PAUSE_MAX_NS, leftNs + 1));
+    return clock.now() <= deadlines.after(reader.beganAt, waitedMs) ? end(null) : 'missing';
   }
+  const pauseNs = (round: number): number => Math.min(PROBE_PAUSE_NS * 2 ** round, ROUND_PAUSE_MAX_NS);
+  yield* deadlines.retry(readRound, { since: reader.beganAt, limitMs: waitedMs, pauseNs });
+  return result as FinalReads;
 }
 
 /** Whether everything was read, and no data was still being waited for. */
@@ -111,18 +109,18 @@ class FinalReader {
   readonly answeredBy = new Map<Invocation, NodeId>();
   /** The reads that kept failing through one node, and were then answered through another. */
   readonly movedReads = new Set<Invocation>();
-  readonly deadline: number;
+  readonly beganAt: number;
   readonly #trial: TrialContext;
   readonly #nodes: readonly NodeId[];
-  readonly #waitNs: number;
+  readonly #waitMs: number;
   /** Bounds the draining of a queue that never becomes empty. */
   #elementsLeft = 0;
 
-  constructor(trial: TrialContext, nodes: readonly NodeId[], waitNs: number) {
+  constructor(trial: TrialContext, nodes: readonly NodeId[], waitMs: number) {
     this.#trial = trial;
     this.#nodes = nodes;
-    this.#waitNs = waitNs;
-    this.deadline = trial.system.world.clock.now() + waitNs;
+    this.#waitMs = waitMs;
+    this.beganAt = trial.system.world.clock.now();
   }
 
   readEverything(): Coroutine {
@@ -141,67 +139,74 @@ class FinalReader {
    * draining a queue or paging through a log. The workload then gives the next one, or 'behind' if the node lags.
    */
   *#readAll(client: TrialClient, pending: Iterable<Invocation>, node: NodeId | null): Coroutine {
-    const { system, workload } = this.#trial;
-    const { clock } = system.world;
-    const candidateNodes = node === null ? this.#nodes : [node];
-    let { deadline } = this;
+    const { system, deadlines } = this.#trial;
+    const reader = this;
+    let progressAt = this.beganAt;
     for (const first of pending) {
       let invocation = first;
       let timesBehind = 0;
-      const keys = keysOf(invocation);
-      const isNeeded = mayHoldChange(this.#trial, invocation);
-      while (!this.unreadable.has(node)) {
-        const mayRefuse = invocation !== first && isPastEnd(this.#trial, invocation);
-        const { home } = client;
-        const exchange = yield* readWithRetries(
-          this.#trial,
-          client,
-          invocation,
-          isNeeded && !mayRefuse ? candidateNodes : [],
-        );
-        const { outcome, result } = exchange.answer;
-        if (client.home !== home) this.movedReads.add(first);
-        if (outcome === 'ok') this.answeredBy.set(first, exchange.answer.node);
-        if (outcome === 'ok') for (const key of keys) this.keysRead.add(key);
-        else if (isNeeded && !mayRefuse) {
-          const isTooLarge = yield* isReadableInParts(this.#trial, client, exchange);
-          // A range that cannot be read at all weighs more, and another client may just have found one.
-          if (!isTooLarge || !this.unreadable.has(node)) this.unreadable.set(node, { ...exchange, isTooLarge });
-        }
-        const next = outcome === 'ok' || mayRefuse ? workload.readOn(invocation, outcome === 'ok' ? result : []) : null;
-        if (next !== 'behind') {
-          if (next === null || --this.#elementsLeft < 0) break;
+      function* readOn(): Coroutine<'behind' | null> {
+        while (!reader.unreadable.has(node)) {
+          const next = yield* reader.#readPiece(client, first, invocation, node);
+          if (next === 'behind' && ++timesBehind >= QUICK_TRIES) return next;
+          if (next === 'behind') continue;
+          if (next === null || --reader.#elementsLeft < 0) break;
           // A node that is catching up gets its full time again.
-          if (timesBehind > 0) deadline = clock.now() + this.#waitNs;
+          if (timesBehind > 0) progressAt = system.world.clock.now();
           invocation = next;
           timesBehind = 0;
-        } else if (++timesBehind >= QUICK_TRIES) {
-          if (clock.now() > deadline) break;
-          yield* sleep(clock, BEHIND_PAUSE_NS);
         }
+        return null;
       }
+      yield* deadlines.retry(readOn, { since: () => progressAt, limitMs: this.#waitMs, pauseNs: () => BEHIND_PAUSE_NS });
     }
+  }
+
+  /** Runs one operation of the read that began with `first`, and returns the next. */
+  *#readPiece(
+    client: TrialClient,
+    first: Invocation,
+    invocation: Invocation,
+    node: NodeId | null,
+  ): Coroutine<Invocation | 'behind' | null> {
+    const trial = this.#trial;
+    const mayRefuse = invocation !== first && isPastEnd(trial, invocation);
+    const isNeeded = !mayRefuse && mayHoldChange(trial, first);
+    const { home } = client;
+    const candidateNodes = node === null ? this.#nodes : [node];
+    const exchange = yield* readWithRetries(trial, client, invocation, isNeeded ? candidateNodes : []);
+    const { outcome, result } = exchange.answer;
+    if (client.home !== home) this.movedReads.add(first);
+    if (outcome !== 'ok') {
+      if (isNeeded) this.unreadable.set(node, exchange);
+      return mayRefuse ? trial.workload.readOn(invocation, []) : null;
+    }
+    this.answeredBy.set(first, exchange.answer.node);
+    for (const key of keysOf(first)) this.keysRead.add(key);
+    return trial.workload.readOn(invocation, result);
   }
 }
 
-/** After the quick tries, goes on through `nodes` for the spec's recovery time, and then once more through each. */
+/** After the quick tries, goes on through `nodes` for the recovery time. Returns the last try. */
 export function* readWithRetries(
-  trial: TrialContext,
+  { clients, deadlines, system }: TrialContext,
   client: TrialClient,
   invocation: Invocation,
   nodes: readonly NodeId[],
 ): Coroutine<AnsweredCall> {
-  const { clock } = trial.system.world;
-  const deadline = clock.now() + trial.spec.recoveryMs * MS;
-  let lateTries = 0;
-  for (let tries = 1; ; tries++) {
-    const slowTries = Math.max(0, tries - QUICK_TRIES);
-    const answer = yield* trial.clients.runFaultFree(client, invocation, slowTries);
-    if (answer.outcome === 'ok') return { invocation, answer };
-    if (tries < QUICK_TRIES) continue;
-    if (lateTries === nodes.length) return { invocation, answer };
-    if (clock.now() > deadline) lateTries++;
-    yield* sleep(clock, Math.min(PROBE_PAUSE_NS * (1 + slowTries), PAUSE_MAX_NS));
-    trial.clients.moveTo(client, nodes[tries % nodes.length]);
+  const since = system.world.clock.now();
+  let answer = yield* clients.runFaultFree(client, invocation);
+  for (let tries = 1; tries < QUICK_TRIES && answer.outcome !== 'ok'; tries++)
+    answer = yield* clients.runFaultFree(client, invocation);
+  function* tryEachNode(round: number): Coroutine<ClientAnswer | null> {
+    const next = nodes.indexOf(client.home) + 1;
+    for (const node of [...nodes.slice(next), ...nodes.slice(0, next)]) {
+      clients.moveTo(client, node);
+      answer = yield* clients.runFaultFree(client, invocation, 1 + round);
+      if (answer.outcome === 'ok') return null;
+    }
+    return answer;
   }
+  if (answer.outcome !== 'ok' && nodes.length > 0) yield* deadlines.retry(tryEachNode, { since });
+  return { invocation, answer };
 }

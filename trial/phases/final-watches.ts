@@ -27,8 +27,6 @@ import { countRequiredNodes } from './replica-reads.ts';
 const PAUSE_NS = { first: 10 * MS, max: 1000 * MS };
 /** A node that fails this many watches, and has sent nothing, does not serve them. */
 const FAILURES_MAX = 3;
-/** How long the preflight waits for a further node's watcher. One that takes longer need not serve after the faults. */
-const SURVEY_NS = 2000 * MS;
 
 export interface FollowedWatch {
   /** `unserved`: no watch succeeded. `late`: the time ran out. */
@@ -40,7 +38,7 @@ export interface FollowedWatch {
 
 /** Repeats a watch until the write's event arrives. `observe` sees each answer, and returns true to give up. */
 export function* followWatch(
-  { spec, system, clients }: TrialContext,
+  { system, clients, deadlines }: TrialContext,
   client: TrialClient,
   first: Invocation,
   write: Invocation,
@@ -50,31 +48,39 @@ export function* followWatch(
   const isWanted = ([, key, value]: FeedEvent): boolean => key === write.key && value === write.value;
   // A watcher that is catching up gets its full time again. A store that sends events without end does not.
   let eventsLeft = clients.invoked;
-  let deadline = clock.now() + spec.recoveryMs * MS;
+  let progressAt = clock.now();
   let invocation = first;
   let hasAnswered = false;
-  for (let idleTries = 0, failures = 0; ;) {
-    const isLast = clock.now() > deadline;
-    const last = { invocation, answer: yield* clients.runFaultFree(client, invocation, failures) };
-    const { outcome, result } = last.answer;
-    if (observe(last) || (outcome === 'ok' && !isWatchAnswer(result))) return { end: 'malformed', last };
-    // A client may return nothing while it opens a stream that the node then refuses.
-    const hasContent = outcome === 'ok' && (feedItemsOf(result).length > 0 || compactedRevisionOf(result) !== null);
-    hasAnswered ||= hasContent;
-    if (outcome !== 'ok') failures++;
-    else if (hasAnswered) failures = 0;
-    if (failures >= FAILURES_MAX && !hasAnswered) return { end: 'unserved', last };
-    const events = feedItemsOf(result).filter(isFeedEvent);
-    const [revision] = events.find(isWanted) ?? [];
-    if (revision !== undefined) return { end: 'arrived', last, revision };
-    if (outcome === 'ok') invocation = continueWatch(invocation, result);
-    eventsLeft -= events.length;
-    if (events.length > 0 && eventsLeft >= 0) {
-      deadline = clock.now() + spec.recoveryMs * MS;
+  let idleTries = 0;
+  let failures = 0;
+  let followed: FollowedWatch | undefined;
+  function* follow(): Coroutine<FollowedWatch> {
+    for (;;) {
+      const last = { invocation, answer: yield* clients.runFaultFree(client, invocation, failures) };
+      const { outcome, result } = last.answer;
+      if (observe(last) || (outcome === 'ok' && !isWatchAnswer(result))) return { end: 'malformed', last };
+      // A client may return nothing while it opens a stream that the node then refuses.
+      hasAnswered ||= outcome === 'ok' && (feedItemsOf(result).length > 0 || compactedRevisionOf(result) !== null);
+      if (outcome !== 'ok') failures++;
+      else if (hasAnswered) failures = 0;
+      if (failures >= FAILURES_MAX && !hasAnswered) return { end: 'unserved', last };
+      const events = feedItemsOf(result).filter(isFeedEvent);
+      const [revision] = events.find(isWanted) ?? [];
+      if (revision !== undefined) return { end: 'arrived', last, revision };
+      if (outcome === 'ok') invocation = continueWatch(invocation, result);
+      eventsLeft -= events.length;
+      if (events.length === 0 || eventsLeft < 0) return { end: 'late', last };
+      progressAt = clock.now();
       idleTries = 0;
-    } else if (isLast) return { end: 'late', last };
-    else yield* sleep(clock, Math.min(PAUSE_NS.first * 2 ** idleTries++, PAUSE_NS.max));
+    }
   }
+  function* attempt(): Coroutine<'late' | null> {
+    followed = yield* follow();
+    return followed.end === 'late' ? 'late' : null;
+  }
+  const pauseNs = (): number => Math.min(PAUSE_NS.first * 2 ** idleTries++, PAUSE_NS.max);
+  yield* deadlines.retry(attempt, { since: () => progressAt, pauseNs });
+  return followed as FollowedWatch;
 }
 
 /** Writes a new value into the range of `key`, through any of the nodes. Returns the last try. */
@@ -84,34 +90,18 @@ export function* writeThroughAnyNode(
   nodes: readonly NodeId[],
   key: string,
 ): Coroutine<AnsweredCall> {
-  const { spec, system, workload, clients } = trial;
-  const { clock } = system.world;
-  const deadline = clock.now() + spec.recoveryMs * MS;
-  for (let tries = 0; ; tries++) {
-    workload.useProbeKey(key);
-    const round = Math.floor(tries / nodes.length);
-    const exchange = (yield* runProbe(trial, client, workload.kinds().changes[0] ?? '', round)) as AnsweredCall;
-    if (exchange.answer.outcome === 'ok' || (round > 0 && clock.now() > deadline)) return exchange;
-    if (round > 0) yield* sleep(clock, PROBE_PAUSE_NS);
-    clients.moveTo(client, nodes[tries % nodes.length]);
-  }
-}
-
-/** Counts the nodes whose watchers get an event. An empty answer proves nothing: the stream may yet be refused. */
-export function* countWatchingNodes(trial: TrialContext): Coroutine<number> {
-  const { system, workload, clients } = trial;
-  const { clock } = system.world;
-  if (clients.nodes.length === 1) return 1;
-  const [watch] = workload.finalOperations([workload.allocateKey()]) as [Invocation];
-  const write = yield* writeThroughAnyNode(trial, clients.all[0] as TrialClient, clients.nodes, watch.key as string);
-  let count = 0;
-  yield* clients.visitNodes(clients.nodes, function* (client) {
-    const deadline = clock.now() + SURVEY_NS;
-    const isOver = ({ answer }: AnsweredCall): boolean =>
-      clock.now() > deadline && !feedItemsOf(answer.result).some(isFeedEvent);
-    if ((yield* followWatch(trial, client, watch, write.invocation, isOver)).end === 'arrived') count++;
+  const { workload, clients, deadlines } = trial;
+  let exchange: AnsweredCall | undefined;
+  yield* deadlines.retry(function* (round) {
+    for (const node of new Set([client.home, ...nodes])) {
+      clients.moveTo(client, node);
+      workload.useProbeKey(key);
+      exchange = (yield* runProbe(trial, client, workload.kinds().changes[0] ?? '', round)) as AnsweredCall;
+      if (exchange.answer.outcome === 'ok') return null;
+    }
+    return exchange;
   });
-  return Math.max(1, count);
+  return exchange as AnsweredCall;
 }
 
 export function* runFinalWatches(
@@ -180,14 +170,9 @@ function* catchUp(
   return [...fresh, ...counted.map(([, followed]) => followed)];
 }
 
-/** The last attempt begins after the recovery time. */
-function* retryUntil({ spec, system }: TrialContext, isDone: () => boolean, attempt: () => Coroutine): Coroutine {
-  const { clock } = system.world;
-  const deadline = clock.now() + spec.recoveryMs * MS;
-  for (let round = 0; ; round++) {
-    const isLast = clock.now() > deadline;
+function retryUntil(trial: TrialContext, isDone: () => boolean, attempt: () => Coroutine): Coroutine<unknown> {
+  return trial.deadlines.retry(function* () {
     yield* attempt();
-    if (isDone() || isLast) return;
-    yield* sleep(clock, Math.min(PROBE_PAUSE_NS * (1 + round), PAUSE_NS.max));
-  }
+    return isDone() ? null : 'not yet';
+  });
 }

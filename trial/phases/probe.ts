@@ -22,9 +22,12 @@ export interface AnsweredCall {
   readonly answer: ClientAnswer;
 }
 
+/** Whether the client itself has said `NotDone`. That is the only excuse which the system file need not state. */
+export const isRefusal = ({ outcome, noClient }: ClientAnswer): boolean => outcome === 'fail' && noClient === undefined;
+
 /**
- * How many nodes serve each kind of operation. It holds numbers and not names, because the leader may be another node
- * after the faults.
+ * How many nodes must serve each kind of operation: all but those that are excused. It holds numbers and not names,
+ * because the leader may be another node after the faults.
  */
 export type ServingNodeCounts = ReadonlyMap<string, number>;
 
@@ -78,6 +81,12 @@ export function probeNodes(
     }
   });
 }
+
+/** The first call of a survey that has neither succeeded nor been refused. */
+export const findUnexcusedCall = (survey: ProbeSurvey): AnsweredCall | null =>
+  [...survey.values()]
+    .flatMap((results) => [...results.values()])
+    .find(({ answer }) => answer.outcome !== 'ok' && !isRefusal(answer)) ?? null;
 
 export function findServingNodes(survey: ProbeSurvey, kind: string): NodeId[] {
   return [...(survey.get(kind) ?? [])].flatMap(([node, { answer }]) => (answer.outcome === 'ok' ? [node] : []));

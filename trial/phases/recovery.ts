@@ -32,7 +32,6 @@ export interface RecoveryOutage {
   readonly majority?: Majority & { readonly until: number };
 }
 
-const PAUSE_MAX_NS = 1000 * MS;
 /** About how long a round of probes takes if they time out. */
 const ROUND_NS = 4000 * MS;
 const CATCH_UP_PAUSE_NS = 20 * MS;
@@ -53,14 +52,14 @@ export function* awaitRecovery(
   isSharded: boolean,
   since: number,
 ): Coroutine<RecoveryOutage | null> {
-  const { spec, system, workload, clients } = trial;
-  const deadline = system.world.clock.now() + spec.recoveryMs * MS;
+  const { system, workload, clients } = trial;
+  const beganAt = system.world.clock.now();
   const survey: ProbeSurvey = new Map();
   // A write to a key of the main phase would hide the loss of its value.
   workload.useNewProbeKey();
   const outage = yield* awaitService(trial, members, kinds, servingBeforeFaults, since, survey);
   if (outage !== null) return outage;
-  if (!isSharded) yield* awaitSingleLeader(trial, deadline);
+  if (!isSharded) yield* awaitSingleLeader(trial, beganAt);
   // Spare the final reads the search for a node that serves.
   const serving = findServingNodes(survey, kinds[0] ?? '');
   for (const client of clients.all)
@@ -69,41 +68,38 @@ export function* awaitRecovery(
 }
 
 /** No probe reaches the nodes that take no clients, but they must be ready again, too. */
-export function* awaitOtherRoles(
-  { spec, system, clients }: TrialContext,
+export function awaitOtherRoles(
+  { spec, system, clients, deadlines }: TrialContext,
   nodes: readonly NodeId[],
   since: number,
 ): Coroutine<RecoveryOutage | null> {
   const { world } = system;
   const others = systemOf(spec).roles === undefined ? [] : nodes.filter((node) => !clients.nodes.includes(node));
-  for (const deadline = since + spec.recoveryMs * MS; ; yield* sleep(world.clock, PROBE_PAUSE_NS)) {
-    const starting = others.filter((node) => world.view(node).state === 'starting');
-    if (starting.length === 0) return null;
-    if (world.clock.now() > deadline) return { nodes: starting, exchange: null, since };
-  }
+  const findStarting = () => others.filter((node) => world.view(node).state === 'starting');
+  return deadlines.poll(() => toOutage(findStarting(), since), { since });
 }
+
+const toOutage = (nodes: readonly NodeId[], since: number): RecoveryOutage | null =>
+  nodes.length === 0 ? null : { nodes, exchange: null, since };
 
 /**
  * A node that was started again after a fault on its dependency must keep running. If it goes on exiting, the world
  * reports a crash.
  */
 export function* awaitSteadyNodes(
-  { system }: TrialContext,
+  { system, deadlines }: TrialContext,
   nodes: readonly NodeId[],
 ): Coroutine<RecoveryOutage | null> {
   const { clock, restarts } = system.world;
   if (restarts === undefined) return null;
-  for (const since = clock.now(); ; yield* sleep(clock, PROBE_PAUSE_NS)) {
-    const unsteady = restarts.unstableNodes().filter((node) => nodes.includes(node));
-    if (unsteady.length === 0) return null;
-    if (clock.now() > since + restarts.limitNs) return { nodes: unsteady, exchange: null, since };
-  }
+  const since = clock.now();
+  const findUnsteady = () => restarts.unstableNodes().filter((node) => nodes.includes(node));
+  return yield* deadlines.poll(() => toOutage(findUnsteady(), since), { limitMs: restarts.limitNs / MS });
 }
 
 /** Gives the nodes time to answer requests that have already timed out. */
-export function* awaitLateReplies({ spec, system: { world, traffic } }: TrialContext): Coroutine {
-  const deadline = world.clock.now() + (spec.lateRepliesMs ?? 0) * MS;
-  while (traffic?.unanswered && world.clock.now() < deadline) yield* sleep(world.clock, PROBE_PAUSE_NS);
+export function* awaitLateReplies({ spec, system: { traffic }, deadlines }: TrialContext): Coroutine {
+  if (spec.lateRepliesMs) yield* deadlines.poll(() => traffic?.unanswered || null, { limitMs: spec.lateRepliesMs });
 }
 
 /**
@@ -141,11 +137,8 @@ export function* retryFailingMethods(
   return yield* awaitService(trial, members, [...workload.kinds().reads.slice(0, 1), ...failing], null);
 }
 
-/**
- * Probes until the nodes serve, or until the recovery time since the start of the outage is over. Only a round that
- * began after that can fail, so a stall of Ordeal itself cannot.
- */
-export function* awaitService(
+/** Probes until the nodes serve, or until the recovery time since the start of the outage is over. */
+export function awaitService(
   trial: TrialContext,
   members: Members,
   kinds: readonly string[],
@@ -155,16 +148,15 @@ export function* awaitService(
 ): Coroutine<RecoveryOutage | null> {
   const { world } = trial.system;
   // The probes' timeouts grow as if they had been sent all along.
-  for (let round = Math.floor((world.clock.now() - since) / ROUND_NS); ; round++) {
-    const isLast = world.clock.now() > since + trial.spec.recoveryMs * MS;
+  const skipped = Math.floor((world.clock.now() - since) / ROUND_NS);
+  function* attempt(round: number): Coroutine<RecoveryOutage | null> {
     const nodes = members();
-    yield* probeNodes(trial, nodes, kinds, survey, round);
+    yield* probeNodes(trial, nodes, kinds, survey, skipped + round);
     const starting = nodes.filter((node) => world.view(node).state === 'starting');
-    const failure =
-      starting.length > 0 ? { nodes: starting, exchange: null } : findOutage(survey, nodes, servingBeforeFaults);
-    if (failure === null || isLast) return failure && { ...failure, since };
-    yield* sleep(world.clock, Math.min(PROBE_PAUSE_NS * (1 + round), PAUSE_MAX_NS));
+    const outage = toOutage(starting, since) ?? findOutage(survey, nodes, servingBeforeFaults);
+    return outage && { ...outage, since };
   }
+  return trial.deadlines.retry(attempt, { since });
 }
 
 /** Probes the nodes that the clients could not use for the whole recovery time. The faults must stay as they are. */
@@ -200,16 +192,14 @@ function findOutage(
 }
 
 /** Recovery of a system in which a new connection is itself a replicated write. */
-export function* recoverByConnecting({ spec, system, clients }: TrialContext): Coroutine<RecoveryOutage | null> {
-  const { clock } = system.world;
-  const since = clock.now();
+export function recoverByConnecting({ system, clients, deadlines }: TrialContext): Coroutine<RecoveryOutage | null> {
+  const since = system.world.clock.now();
   const client = clients.all[0] as TrialClient;
-  while (clock.now() <= since + spec.recoveryMs * MS) {
+  return deadlines.retry(function* () {
     clients.reconnect(client);
-    if (yield* awaitCallback<boolean>((done) => client.connection.open(clients.faultFreeTimeoutNs(), done)))
-      return null;
-  }
-  return { nodes: [], exchange: null, since };
+    const isOpen = yield* awaitCallback<boolean>((done) => client.connection.open(clients.faultFreeTimeoutNs(), done));
+    return isOpen ? null : { nodes: [], exchange: null, since };
+  });
 }
 
 /**
@@ -217,18 +207,17 @@ export function* recoverByConnecting({ spec, system, clients }: TrialContext): C
  * also waits for the voters to catch up, so that the invariants can detect one that never does. At the deadline, the
  * final reads run anyway.
  */
-function* awaitSingleLeader({ spec, system }: TrialContext, deadline: number): Coroutine {
+function* awaitSingleLeader({ spec, system, deadlines }: TrialContext, since: number): Coroutine {
   const { world, operator } = system;
   let committed = 0;
-  while (world.clock.now() <= deadline) {
-    const leaders = leadersOf(system);
-    committed ||= leaders[0]?.commitIndex ?? 0;
-    const isBehind = (node: NodeId): boolean =>
-      world.view(node).state === 'running' && (operator.status(node)?.commitIndex ?? 0) < committed;
-    const areRivals = hasRivalLeaders(system);
-    if (!areRivals && !(trialTraits(spec).showsNodeState && leaders[0]?.voters.some(isBehind))) return;
-    yield* sleep(world.clock, areRivals ? PROBE_PAUSE_NS : CATCH_UP_PAUSE_NS);
-  }
+  const isBehind = (node: NodeId): boolean =>
+    world.view(node).state === 'running' && (operator.status(node)?.commitIndex ?? 0) < committed;
+  const isUnsettled = (): boolean | undefined => {
+    const [leader] = leadersOf(system);
+    committed ||= leader?.commitIndex ?? 0;
+    return hasRivalLeaders(system) || (trialTraits(spec).showsNodeState && leader?.voters.some(isBehind));
+  };
+  yield* deadlines.poll(() => isUnsettled() || null, { since, pauseNs: () => CATCH_UP_PAUSE_NS });
 }
 
 const leadersOf = ({ world, operator }: TrialContext['system']) =>

@@ -4,6 +4,7 @@
  */
 
 import { shortJson } from '../../checker/models/history-model.ts';
+import type { PreflightMismatch } from '../../checker/verdict.ts';
 import { rangeOf } from '../../history/declarations/keys-and-values.ts';
 import {
   continueWatch,
@@ -17,19 +18,13 @@ import { MS } from '../../history/time-units.ts';
 import type { TrialClient, TrialContext } from './clients.ts';
 import type { Coroutine } from './coroutine.ts';
 import { type FollowedWatch, followWatch, writeThroughAnyNode } from './final-watches.ts';
-import type { PreflightRetries } from './preflight-retries.ts';
+import { buildMismatch } from './mismatch.ts';
+import type { PreflightPause } from './preflight-retries.ts';
 import type { AnsweredCall } from './probe.ts';
 
-export interface WatchMismatch extends AnsweredCall {
-  readonly expected?: string;
-  /** The first watch failed, or answered in another form. */
-  readonly isForeign?: boolean;
-}
-
 /** Null if the watch works through the first node that serves it. */
-export function* tryWatch(trial: TrialContext, retries: PreflightRetries): Coroutine<WatchMismatch | null> {
-  const { spec, system, clients, workload } = trial;
-  const { clock } = system.world;
+export function* tryWatch(trial: TrialContext, pause: PreflightPause): Coroutine<PreflightMismatch | null> {
+  const { clients, workload, deadlines } = trial;
   const client = clients.all[0] as TrialClient;
   const writer = clients.all.at(-1) as TrialClient;
   const [watch, otherWatch] = [0, 1].flatMap(() => workload.finalOperations([workload.allocateKey()])) as [
@@ -41,34 +36,34 @@ export function* tryWatch(trial: TrialContext, retries: PreflightRetries): Corou
     const isWrong = (exchange: AnsweredCall): boolean => findMistake(exchange) !== null;
     return yield* followWatch(trial, client, first, written.invocation, isWrong);
   }
-  function explain({ last }: FollowedWatch, { invocation: { key, value } }: AnsweredCall): WatchMismatch {
+  function explain({ last }: FollowedWatch, { invocation: { key, value } }: AnsweredCall): PreflightMismatch {
     const expected =
       findMistake(last) ??
       `the event [revision, "${key}", ${shortJson(value)}] to arrive, on a stream that stays open between calls`;
-    return { ...last, expected };
+    return buildMismatch(trial, last, expected);
   }
 
   const first = yield* write(watch);
-  if (first.answer.outcome !== 'ok') return first;
+  if (first.answer.outcome !== 'ok') return buildMismatch(trial, first);
   let opened = yield* follow(watch, first);
-  const deadline = clock.now() + spec.recoveryMs * MS;
   // The only node that serves watches may still be starting.
-  for (let round = 0; opened.end === 'unserved' && clock.now() <= deadline; round++) {
-    if (round > 0) yield* retries.pause(round, deadline, null);
+  function* tryEachNode(): Coroutine<FollowedWatch | null> {
     for (const node of clients.nodes) {
       if (opened.end !== 'unserved') break;
       clients.moveTo(client, node);
       opened = yield* follow(watch, first);
     }
+    return opened.end === 'unserved' ? opened : null;
   }
-  if (opened.end !== 'arrived') return { ...explain(opened, first), isForeign: opened.end !== 'late' };
+  yield* deadlines.retry(tryEachNode, { pauseNs: (round, failed) => pause(round, explain(failed, first)) });
+  if (opened.end !== 'arrived') return explain(opened, first);
 
   const { home } = client;
   yield* write(otherWatch);
   // No watch covers the end of the range, so that write stays out of the history.
   yield* clients.runAside(writer, { ...first.invocation, key: rangeOf(watch)?.to ?? null });
   const second = yield* write(watch);
-  if (second.answer.outcome !== 'ok') return second;
+  if (second.answer.outcome !== 'ok') return buildMismatch(trial, second);
   // The same watch first continues the stream, and then opens a new one, because the stream has moved on.
   const resumed = continueWatch(opened.last.invocation, opened.last.answer.result);
   for (let round = 0; round < 2; round++) {

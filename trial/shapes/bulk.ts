@@ -1,22 +1,26 @@
 /**
  * The bulk keys: written before the faults, partly deleted again, and read at the end. They make a store grow its
  * tables, split its pages and merge them again. A sample is also read after each stage, because a restart may
- * repair what was lost in memory.
+ * repair what was lost in memory. With the workload `scan`, one scan must also return them all.
  */
 
+import { listReads, rangeOf } from '../../history/declarations/keys-and-values.ts';
 import { MS } from '../../history/time-units.ts';
+import { pluralize } from '../../runtime/text.ts';
 import type { ClientAnswer } from '../../systems/running-system.ts';
 import type { NodeId } from '../../world/world.ts';
 import type { TrialClient, TrialContext } from '../phases/clients.ts';
 import { type Coroutine, runConcurrently, sleep } from '../phases/coroutine.ts';
 import { readWithRetries } from '../phases/final-reads.ts';
-import { PROBE_PAUSE_NS, type ServingNodeCounts } from '../phases/probe.ts';
+import { buildMismatch } from '../phases/mismatch.ts';
+import { type AnsweredCall, PROBE_PAUSE_NS, type ServingNodeCounts } from '../phases/probe.ts';
 import { countRequiredNodes, readThroughEachNode, type UnreadableData } from '../phases/replica-reads.ts';
 import { allowsStaleReads } from '../spec/expect.ts';
 import { BULK_CHECK_MS, BULK_LOAD_MS } from '../spec/time-limit.ts';
 import { hasBackgroundFaults } from '../spec/traits.ts';
 import type { BulkResult } from './findings.ts';
-import { describeAnswer } from './limits.ts';
+import { type FailedCall, insist, type ShapeFailure, unlessOk } from './insist.ts';
+import { describeLengths, suggestLimits } from './limits.ts';
 import { formatBulkKey, SWEEP_KEYS } from './shapes.ts';
 import { SideKey } from './side-key.ts';
 
@@ -36,145 +40,154 @@ const CLIENTS_MAX = 8;
 const isToBeDeleted = (position: number): boolean =>
   position < SWEEP_KEYS ? position % 2 === 1 : Math.floor(position / DELETED_RUN) % 3 === 1;
 
-/** One try of a call that has failed so often. It is settled unless it must be tried again. */
-type Attempt = (
-  client: TrialClient,
-  key: SideKey,
-  failures: number,
-) => Coroutine<{ readonly answer: ClientAnswer | null; readonly isSettled: boolean }>;
+/** One try of a call that has failed so often. Null if there is nothing to try. */
+type Attempt = (client: TrialClient, key: SideKey, failures: number) => Coroutine<AnsweredCall | null>;
 
 export class BulkKeys {
   readonly result: BulkResult = { written: 0, deleted: 0, wrong: 0 };
   readonly #trial: TrialContext;
-  /** Those whose write was sent. */
   readonly #keys: SideKey[] = [];
+  /** Keys that were written elsewhere, and that `check` reads too. */
+  readonly #otherKeys: SideKey[] = [];
   /** Under a weaker model, a wrong answer may be allowed, and so must not end the check. */
   readonly #isStrict: boolean;
-  /** The position of the next key to write. */
-  #end = 0;
 
   constructor(trial: TrialContext) {
     this.#trial = trial;
     this.#isStrict = !allowsStaleReads(trial.spec.expect) && trial.spec.model === undefined;
   }
 
-  /** Adds a key that was written elsewhere to those that `check` reads. */
   include(key: SideKey): void {
-    this.#keys.push(key);
+    this.#otherKeys.push(key);
   }
 
-  /** Writes the next keys, up to this position. Returns why it stopped early, if it did: a refusal, or the time. */
-  *write(end: number, limitMs: number): Coroutine<ClientAnswer | 'time' | null> {
-    const { spec, clients } = this.#trial;
-    const scripted = new Set(spec.script?.map(({ key }) => key));
-    const bulk = this;
-    const positions = Array.from({ length: end }, (_, position) => position).slice(this.#end);
-    function* write(client: TrialClient, key: SideKey): Coroutine<ClientAnswer> {
-      const answer = yield* key.write(client);
-      if (key.isWritten) bulk.result.written++;
-      return answer;
-    }
+  /** Stops at the first stage that shows a violation. The sweep comes first, so that a wrong length needs few keys. */
+  *load(count: number): Coroutine<ShapeFailure | null> {
+    const { clients, workload } = this.#trial;
     // Followers may refuse writes.
     const [writer] = clients.changedAt.keys();
     for (const client of clients.all.slice(0, CLIENTS_MAX))
       if (!clients.changedAt.has(client.home)) clients.moveTo(client, writer);
-    const stoppedBy = yield* this.#runStage(positions, limitMs, function* (client, position) {
-      bulk.#end = position + 1;
-      if (scripted.has(formatBulkKey(position))) return null;
-      const key = new SideKey(clients, formatBulkKey(position), position + 1);
-      bulk.#keys.push(key);
-      return yield* write(client, key);
-    });
-    // Those that met a node that was starting or busy may be the only ones of their length.
-    return (
-      stoppedBy ??
-      (yield* this.#runStage(
-        this.#keys.filter(({ isRefused }) => isRefused),
-        limitMs / 2,
-        write,
-      ))
-    );
-  }
-
-  /** Stops at the first stage that shows a violation. The sweep comes first, so that a wrong length needs few keys. */
-  *load(count: number): Coroutine {
-    const { clients } = this.#trial;
-    for (const end of new Set([Math.min(count, SWEEP_KEYS), count])) {
-      if (this.#hasProof() || this.result.failure !== undefined) break;
-      // The preflight has written more keys within this time.
-      yield* this.write(end, 2 * BULK_LOAD_MS);
-      yield* this.#readSample();
-    }
-    if (this.#trial.workload.deletes && !this.#hasProof() && this.result.failure === undefined) {
-      yield* this.#deleteSome();
-      yield* this.#readSample();
+    const stages = [
+      this.#write(0, Math.min(count, SWEEP_KEYS)),
+      ...(count > SWEEP_KEYS ? [this.#write(SWEEP_KEYS, count)] : []),
+      ...(workload.deletes ? [this.#deleteSome()] : []),
+    ];
+    for (const stage of stages) {
+      const failed = this.#hasProof() ? null : ((yield* stage) ?? (yield* this.#readSample()));
+      if (failed !== null) return failed.outage ? { outage: failed.outage } : this.#explain(failed);
     }
     for (const client of clients.all) clients.moveTo(client);
+    return null;
   }
 
-  *#deleteSome(): Coroutine {
+  /** Each length has been tried before, so it is the number of keys that is new. */
+  #explain(failed: AnsweredCall): ShapeFailure {
+    const { spec, clients } = this.#trial;
+    const keyCount = this.result.written + this.#otherKeys.length + clients.changedKeys.size;
+    const lengths = describeLengths(clients.shaped?.encoding.lengthsOf(failed.invocation.key) ?? {});
+    // Only a write that fails shows how many keys fit.
+    const found = { keyCount: failed.invocation.f === 'write' ? keyCount : Math.ceil(keyCount / 2) };
+    const hint = suggestLimits(spec, [...lengths, `${pluralize(keyCount, 'key')} in the store`], found);
+    return { clientMismatch: buildMismatch(this.#trial, failed, undefined, hint) };
+  }
+
+  *#write(from: number, to: number): Coroutine<FailedCall | null> {
     const { result } = this;
-    const keys = this.#keys.filter((key, position) => key.isWritten && isToBeDeleted(position));
-    yield* this.#runAndInsist(keys, 'a delete', function* (client, key, failures) {
-      const answer = yield* key.delete(client, failures);
-      if (answer.outcome === 'ok') result.deleted++;
-      // A store may refuse to change anything.
-      return { answer, isSettled: !answer.isTimeout };
+    const scripted = new Set(this.#trial.spec.script?.map(({ key }) => key));
+    const keys = Array.from({ length: to - from }, (_, at) => from + at)
+      .map((position) => new SideKey(this.#trial, formatBulkKey(position), position + 1))
+      .filter(({ key }) => !scripted.has(key));
+    const tried = new Set<SideKey>();
+    const failed = yield* this.#runAndInsist(keys, function* (client, key, failures) {
+      tried.add(key);
+      const written = yield* key.write(client, failures);
+      if (key.isWritten) result.written++;
+      return written;
+    });
+    for (const key of tried) this.#keys.push(key);
+    result.unwritten = (result.unwritten ?? 0) + keys.length - tried.size;
+    return failed;
+  }
+
+  *#deleteSome(): Coroutine<FailedCall | null> {
+    const { result } = this;
+    const keys = this.#keys.filter((key, position) => key.isWritten && !key.isUnsettled && isToBeDeleted(position));
+    return yield* this.#runAndInsist(keys, function* (client, key, failures) {
+      const deleted = yield* key.delete(client, failures);
+      if (deleted.answer.outcome === 'ok') result.deleted++;
+      return deleted;
     });
   }
 
-  *#readSample(): Coroutine {
-    if (!this.#isStrict) return;
-    const isSweep = this.#end <= SWEEP_KEYS;
+  *#readSample(): Coroutine<FailedCall | null> {
+    if (!this.#isStrict) return null;
+    const isSweep = this.#keys.length <= SWEEP_KEYS;
     const sample = this.#keys.filter((_, position) => isSweep || position % SAMPLED_ONE_IN === 0);
-    const bulk = this;
-    yield* this.#runAndInsist(sample, 'a read', function* (client, key, failures) {
-      const answer = yield* bulk.#read(client, key, failures);
-      return { answer, isSettled: answer === null || answer.outcome === 'ok' };
-    });
+    const failed = yield* this.#runAndInsist(sample, (client, key, failures) => this.#read(client, key, failures));
     this.#recordWrongKeys([]);
+    if (failed !== null || hasBackgroundFaults(this.#trial.spec)) return failed;
+    return yield* insist(this.#trial, (client, failures) => this.#scanAll(client, failures));
   }
 
-  /** No fault is in force yet, so a call that fails is repeated until the recovery time is over. */
-  *#runAndInsist(keys: readonly SideKey[], call: string, attempt: Attempt): Coroutine {
-    const { spec, system, clients } = this.#trial;
-    const { clock } = system.world;
-    const { nodes } = clients;
-    const failingSince = new Map<SideKey, number>();
-    yield* this.#runStage(keys, BULK_LOAD_MS, function* (client, key) {
-      const since = clock.now();
-      const { answer, isSettled } = yield* attempt(client, key, 0);
-      if (!isSettled) failingSince.set(key, since);
-      return answer;
-    });
-    if (failingSince.size === 0 || hasBackgroundFaults(spec)) return;
-    const client = clients.all[0] as TrialClient;
-    for (const [key, since] of failingSince) {
-      for (let failures = 1, lateTries = 0; this.result.failure === undefined; failures++) {
-        if (clock.now() > since + spec.recoveryMs * MS) lateTries++;
-        const { answer, isSettled } = yield* attempt(client, key, failures);
-        if (isSettled || answer === null) break;
-        if (lateTries === nodes.length) this.result.failure = `${call} of ${key.key} ${describeAnswer(answer)}`;
-        clients.reconnect(client, nodes[failures % nodes.length]);
-        yield* sleep(clock, PROBE_PAUSE_NS);
-      }
-    }
+  /** Returns the scan if it failed. A wrong one is recorded, with all the changes that it should have shown. */
+  *#scanAll(client: TrialClient, failures: number): Coroutine<AnsweredCall | null> {
+    const { clients } = this.#trial;
+    const [first, last] = [this.#keys[0]?.readCall, this.#keys.at(-1)?.readCall];
+    if (!first || !last || rangeOf(first) === null || !this.#isStrict || this.#hasProof()) return null;
+    const invocation = { ...first, value: last.value };
+    const { call, answer } = yield* clients.runAside(client, invocation, failures);
     clients.reconnect(client);
+    if (answer.outcome !== 'ok') return { invocation, answer };
+    const entries = listReads(call);
+    const found = new Map(entries);
+    const isAscending = entries.every(([key], at) => at === 0 || String(entries[at - 1]?.[0]) < String(key));
+    if (isAscending && this.#keys.every((key) => key.mayHold(found.get(key.key) ?? null))) return null;
+    this.result.wrong++;
+    clients.recordLate([...this.#keys.flatMap((key) => key.takeUnrecorded()), call]);
+    return null;
+  }
+
+  /** Unless the simulator's own faults are in force, each call must succeed. Returns the first that does not. */
+  *#runAndInsist(keys: readonly SideKey[], attempt: Attempt): Coroutine<FailedCall | null> {
+    const trial = this.#trial;
+    const { clock } = trial.system.world;
+    const endsAt = clock.now() + BULK_LOAD_MS * MS;
+    const pending = keys.values();
+    for (;;) {
+      const failedKeys: SideKey[] = [];
+      const wasFailing = yield* this.#runStage(pending, endsAt, function* (client, key) {
+        const exchange = yield* attempt(client, key, 0);
+        if (exchange !== null && exchange.answer.outcome !== 'ok') failedKeys.push(key);
+        return exchange?.answer ?? null;
+      });
+      if (hasBackgroundFaults(trial.spec)) return null;
+      for (const key of failedKeys) {
+        const failed = yield* insist(trial, function* (client, failures) {
+          const exchange = yield* attempt(client, key, failures);
+          return exchange && unlessOk(exchange);
+        });
+        if (failed !== null) return failed;
+      }
+      trial.clients.reconnect(trial.clients.all[0] as TrialClient);
+      if (!wasFailing) return null;
+    }
   }
 
   /** Returns the last try of a read that never succeeded, or not through enough nodes, if there is one. */
   *check(nodes: readonly NodeId[], servingBeforeFaults?: ServingNodeCounts): Coroutine<UnreadableData | null> {
-    const { spec, clients } = this.#trial;
+    const { spec, system, clients, deadlines } = this.#trial;
     if (this.#hasProof()) return null;
     const bulk = this;
-    const unread = new Set(this.#keys.filter(({ isWritten }) => isWritten));
-    const limitMs = BULK_CHECK_MS + spec.recoveryMs;
+    const keys = [...this.#otherKeys, ...this.#keys];
+    const unread = new Set(keys.filter(({ isWritten }) => isWritten));
+    const endsAt = system.world.clock.now() + (BULK_CHECK_MS + spec.recoveryMs) * MS;
     let failedCount = 0;
     /** The keys that one node failed to read, with the node that then did. */
     const moved = new Map<SideKey, NodeId>();
-    yield* this.#runStage(this.#keys, limitMs, function* (client, key) {
+    yield* this.#runStage(keys.values(), endsAt, function* (client, key) {
       const { home } = client;
-      const answer = yield* bulk.#read(client, key, 0, nodes);
+      const answer = (yield* bulk.#read(client, key, 0, nodes))?.answer ?? null;
       if (answer?.outcome === 'ok' && client.home !== home) moved.set(key, client.home);
       if (answer?.outcome === 'ok') unread.delete(key);
       else if (answer !== null) failedCount++;
@@ -193,7 +206,12 @@ export class BulkKeys {
       if (exchange.answer.outcome !== 'ok') return exchange;
       this.result.unchecked--;
     }
-    if (suspects.length === 0) return null;
+    const scanner = clients.all[0] as TrialClient;
+    const failedScan = yield* deadlines.retry(function* (round) {
+      if (round > 0) clients.moveTo(scanner, nodes[round % nodes.length]);
+      return yield* bulk.#scanAll(scanner, round);
+    });
+    if (failedScan !== null || suspects.length === 0) return failedScan;
     for (const [{ key }] of suspects) clients.changedKeys.add(key);
     const answeredBy = new Map(suspects.map(([{ readCall }, node]) => [readCall, node]));
     return (yield* readThroughEachNode(this.#trial, nodes, answeredBy, servingBeforeFaults)).unreadable;
@@ -209,27 +227,27 @@ export class BulkKeys {
     key: SideKey,
     earlierFailures: number,
     nodes = this.#trial.clients.nodes,
-  ): Coroutine<ClientAnswer | null> {
+  ): Coroutine<AnsweredCall | null> {
     const { clients, system } = this.#trial;
     if (this.#isStrict && this.result.wrong >= WRONG_KEYS_MAX) return null;
-    let answer = yield* key.read(client, earlierFailures);
+    let read = yield* key.read(client, earlierFailures);
     for (
       let failures = 1;
-      answer.outcome !== 'ok' && key.isWritten && failures < READ_TRIES + nodes.length;
+      read.answer.outcome !== 'ok' && key.isWritten && failures < READ_TRIES + nodes.length;
       failures++
     ) {
       if (failures > 1) yield* sleep(system.world.clock, PROBE_PAUSE_NS);
       if (failures > 1) clients.moveTo(client, nodes[(nodes.indexOf(client.home) + 1) % nodes.length]);
-      answer = yield* key.read(client, Math.min(failures - 1, 2));
+      read = yield* key.read(client, Math.min(failures - 1, 2));
     }
     if (key.wrongResult !== undefined) this.result.wrong++;
     // Nothing shows that the store can read a key that it would not write.
-    return key.isWritten ? answer : null;
+    return key.isWritten ? read : null;
   }
 
   /** A weaker model may allow an empty key, but never a value that nobody wrote. So such values come first. */
   #recordWrongKeys(others: readonly SideKey[]): void {
-    const wrong = this.#keys.filter(({ wrongResult }) => wrongResult !== undefined);
+    const wrong = [...this.#otherKeys, ...this.#keys].filter(({ wrongResult }) => wrongResult !== undefined);
     const isText = ({ wrongResult }: SideKey): number => Number(typeof wrongResult === 'string');
     const isFilled = ({ wrongResult }: SideKey): number => Number(wrongResult !== null);
     const first = wrong.sort((a, b) => isText(b) - isText(a) || isFilled(b) - isFilled(a)).slice(0, WRONG_KEYS_MAX);
@@ -237,37 +255,35 @@ export class BulkKeys {
   }
 
   /**
-   * The clients share the items. One whose call has failed follows the last that succeeded, or else tries the next
+   * The clients share the keys. One whose call has failed follows the last that succeeded, or else tries the next
    * node. Afterwards each has a new process number, so that a process's operations stay in order however late they are
-   * recorded.
+   * recorded. Returns true if it stopped early because all calls failed.
    */
-  *#runStage<Item>(
-    items: readonly Item[],
-    limitMs: number,
-    act: (client: TrialClient, item: Item) => Coroutine<ClientAnswer | null>,
-  ): Coroutine<ClientAnswer | 'time' | null> {
+  *#runStage(
+    pending: Iterator<SideKey>,
+    endsAt: number,
+    act: (client: TrialClient, key: SideKey) => Coroutine<ClientAnswer | null>,
+  ): Coroutine<boolean> {
     const { clients, system } = this.#trial;
     const { clock } = system.world;
     const { nodes } = clients;
-    const deadline = clock.now() + limitMs * MS;
-    const pending = items.values();
     const working = clients.all.slice(0, CLIENTS_MAX);
-    let stoppedBy: ClientAnswer | 'time' | null = null;
     let servingNode: NodeId | undefined;
     let failures = 0;
+    let isFailing = false;
     yield* runConcurrently(
       working.map(function* (client) {
-        for (const item of pending) {
-          if (clock.now() > deadline) stoppedBy ??= 'time';
-          if (stoppedBy !== null) return;
-          const answer = yield* act(client, item);
+        while (!isFailing && clock.now() <= endsAt) {
+          const { value: key } = pending.next();
+          if (key === undefined) return;
+          const answer = yield* act(client, key);
           if (answer === null) continue;
           if (answer.outcome === 'ok') {
             servingNode = client.home;
             failures = 0;
             continue;
           }
-          if (++failures >= FAILURES_PER_CLIENT_MAX * working.length) stoppedBy ??= answer;
+          isFailing ||= ++failures >= FAILURES_PER_CLIENT_MAX * working.length;
           const nextNode = nodes[(nodes.indexOf(client.home) + 1) % nodes.length];
           clients.moveTo(client, servingNode === client.home ? nextNode : (servingNode ?? nextNode));
           // A store may only be busy.
@@ -276,6 +292,6 @@ export class BulkKeys {
       }),
     );
     for (const client of working) clients.reconnect(client);
-    return stoppedBy;
+    return isFailing;
   }
 }

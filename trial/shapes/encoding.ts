@@ -10,9 +10,11 @@ import { replaceInAnswer, replaceInArgument } from '../../history/declarations/k
 import type { Invocation, Json } from '../../history/operation.ts';
 import { truncate } from '../../runtime/text.ts';
 import type { ClientAnswer, Connection } from '../../systems/running-system.ts';
+import { groupOfKey } from '../../workload/rotating-keys.ts';
 import type { World } from '../../world/world.ts';
 import { SHORTEST_VALUE_BYTES, type Shapes } from '../spec/shapes.ts';
-import { type Lengths, lengthsOf } from './shapes.ts';
+import type { Lengths } from './limits.ts';
+import { lengthsOf } from './shapes.ts';
 
 /** Errors and the results of changes may quote a key or a value. */
 const QUOTED_VALUE = /(v\d+_)[\w-]{40,}/g;
@@ -28,11 +30,12 @@ export function padValue(key: string | null, value: number | string, bytes: numb
 }
 
 export class DataEncoding {
-  /** The preflight replaces them, and tries lengths of its own on the keys in `pinned`. */
+  /** The preflight reduces them to what the client does not refuse. */
   shapes: Shapes;
-  readonly pinned = new Map<string | null, Lengths>();
-  /** Keeps the keys of a rehearsal's replays apart. */
-  prefixStart = '';
+  /** By group of keys: the lengths that hold in place of the shapes. */
+  readonly pinned = new Map<string, Lengths>();
+  /** Each key that is used meanwhile stays plain for good. */
+  pinsPlainKeys = false;
   /** Such a workload may have any keys and values, and may move a value to another key. */
   readonly isForUserWorkload: boolean;
   /** By the start of each padded value: its key. It is kept only where long keys could be confused. */
@@ -44,14 +47,16 @@ export class DataEncoding {
   }
 
   lengthsOf(key: string | null, value?: number): Lengths {
-    const lengths = this.pinned.get(key) ?? lengthsOf(this.shapes, key, value);
+    const group = groupOfKey(key ?? '');
+    if (this.pinsPlainKeys) this.pinned.set(group, {});
+    const lengths = this.pinned.get(group) ?? lengthsOf(this.shapes, key, value);
     return this.isForUserWorkload
       ? { ...lengths, valueBytes: lengthsOf(this.shapes, null, value).valueBytes }
       : lengths;
   }
 
   encodeKey(key: string): string {
-    return this.prefixStart + key.padStart((this.lengthsOf(key).keyBytes ?? 0) - this.prefixStart.length, 'x');
+    return key.padStart(this.lengthsOf(key).keyBytes ?? 0, 'x');
   }
 
   /** Anything but an intact key becomes a text, which no client has used. */

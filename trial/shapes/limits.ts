@@ -1,94 +1,53 @@
-/** What a store takes, as its preflight has found, and the shapes that a trial gets within that. */
+/** Keeps a trial's data within the limits that its system states, and words the line that would state others. */
 
-import { shortJson } from '../../checker/models/history-model.ts';
-import { escapeToOneLine } from '../../runtime/escape-invisible.ts';
-import { formatCount, truncate } from '../../runtime/text.ts';
-import type { ClientAnswer } from '../../systems/running-system.ts';
+import { formatCount, joinWithAnd } from '../../runtime/text.ts';
+import type { Limits } from '../../systems/running-system.ts';
+import { type SpecNames, systemOf } from '../spec/definitions.ts';
 import type { CompleteSpec } from '../spec/schema.ts';
-import type { Shapes } from '../spec/shapes.ts';
-import { PLAIN_KEY_BYTES_MAX, shapesOf, withShapes } from './shapes.ts';
+import { SHORTEST_KEY_BYTES, SHORTEST_VALUE_BYTES, type Shapes } from '../spec/shapes.ts';
 
-export interface Limit {
-  /** The most that has worked. */
-  taken: number;
-  /** Why there was no more. */
-  why?: string;
-  /** The store has refused to write more. Otherwise Ordeal has not tried. */
-  isRefused?: boolean;
+/** The lengths that a key and its value have in the store. Without one, that part is sent as it is. */
+export type Lengths = Omit<Limits, 'keyCount'>;
+
+/** No built-in workload's own key is longer. */
+export const PLAIN_KEY_BYTES_MAX = 10;
+/** The part of a `keyCount` that bulk keys leave to the workload and its probes. */
+const RESERVE = { share: 0.5, max: 500 };
+/** The rotating keys and the write-once keys get this share of it each. A scan makes five keys of one. */
+const RESERVE_SHARE_PER_KIND = 0.1;
+
+export const limitsOf = (spec: SpecNames): Limits => systemOf(spec).guarantees?.limits ?? {};
+
+const reserveOf = (keyCount: number): number => Math.min(RESERVE.max, Math.ceil(RESERVE.share * keyCount));
+
+/** See `WorkloadParameters`. Without bulk keys, the workload has the whole store. */
+export function keysMaxOf(spec: CompleteSpec): number | undefined {
+  const { keyCount } = limitsOf(spec);
+  return keyCount && Math.floor(RESERVE_SHARE_PER_KIND * (spec.shapes?.bulkKeys ? reserveOf(keyCount) : keyCount));
 }
 
-export interface StoreLimits {
-  readonly keyBytes: Limit;
-  readonly valueBytes: Limit;
-  readonly keys: Limit;
-  /** The failure that kept the preflight from trying more. */
-  readonly endedBy?: string;
-}
-
-export function ruleOutLengths({ keyBytes, valueBytes }: StoreLimits, why: string): void {
-  for (const limit of [keyBytes, valueBytes]) Object.assign(limit, { taken: 0, why });
-}
-
-/** For a write that failed. A store may refuse with an error or by closing the connection, but not by silence. */
-export const isRefusal = ({ isTimeout, isMistake, isTypeError }: ClientAnswer): boolean =>
-  !isTimeout && !isMistake && !isTypeError;
-
-export const describeAnswer = ({ outcome, result, error }: ClientAnswer): string =>
-  escapeToOneLine(truncate(outcome === 'ok' ? `returned ${shortJson(result)}` : `failed with "${error}"`, 120));
-
-const UNTRIED: Limit = { taken: 0 };
-const NOTHING_TAKEN: StoreLimits = { keyBytes: UNTRIED, valueBytes: UNTRIED, keys: UNTRIED };
-
-/** A store that the bulk keys had filled would refuse the workload's keys, and seem to be down. */
-const HEADROOM = { keys: 500, factor: 3 };
-/** A fitted spec must pass its own preflight again, although the store is then a little slower. */
-const FITTED_SHARE = 0.8;
-
-export const addHeadroom = (bulkKeys: number): number =>
-  Math.min(bulkKeys + HEADROOM.keys, Math.max(HEADROOM.factor * bulkKeys, HEADROOM.keys / 2));
-
-function fitBulkKeys(wanted: number, room: number): number {
-  if (addHeadroom(wanted) <= room) return wanted;
-  const usable = FITTED_SHARE * room;
-  const fitting = Math.floor(Math.max(usable - HEADROOM.keys, usable / HEADROOM.factor));
-  return addHeadroom(fitting) <= room ? Math.min(wanted, fitting) : 0;
-}
-
-export interface ShapeGaps {
-  /** A clause for each thing that the store does not get. */
-  readonly gaps: readonly string[];
-  /** It has refused all of them. */
-  readonly areRefused: boolean;
-}
-
-export function fitShapes(wanted: Shapes, limits: StoreLimits): ShapeGaps & { readonly shapes: Shapes } {
-  const { keyPrefixBytes = 0, valueBytes = [], bulkKeys = 0, bulkKeyBytes = [] } = wanted;
-  const shapes = {
-    keyPrefixBytes: Math.min(keyPrefixBytes, Math.max(0, limits.keyBytes.taken - PLAIN_KEY_BYTES_MAX)),
-    valueBytes: valueBytes.filter((bytes) => bytes <= limits.valueBytes.taken),
-    bulkKeys: bulkKeys && fitBulkKeys(bulkKeys, limits.keys.taken),
-    bulkKeyBytes: bulkKeyBytes.filter((bytes) => bytes <= limits.keyBytes.taken),
+/** A length beyond a limit becomes the limit itself. */
+export function fitShapes(wanted: Shapes, { keyBytes = Infinity, valueBytes = Infinity, keyCount }: Limits): Shapes {
+  const fit = (lengths: readonly number[] = [], min: number, max: number): number[] =>
+    max < min ? [] : [...new Set(lengths.map((bytes) => Math.min(bytes, max)))];
+  const bulkKeys = Math.min(wanted.bulkKeys ?? 0, keyCount === undefined ? Infinity : keyCount - reserveOf(keyCount));
+  const fitted = {
+    keyPrefixBytes: Math.min(wanted.keyPrefixBytes ?? 0, keyBytes - PLAIN_KEY_BYTES_MAX),
+    valueBytes: fit(wanted.valueBytes, SHORTEST_VALUE_BYTES, valueBytes),
+    bulkKeys,
+    bulkKeyBytes: bulkKeys > 0 ? fit(wanted.bulkKeyBytes, SHORTEST_KEY_BYTES, keyBytes) : [],
   };
-  const { endedBy = 'the preflight did not get that far' } = limits;
-  const describe = (gap: string, { why = endedBy, isRefused }: Limit) => ({ text: `${gap} (${why})`, isRefused });
-  const longestKey = Math.max(...shapes.bulkKeyBytes, shapes.keyPrefixBytes && limits.keyBytes.taken);
-  const longestValue = Math.max(0, ...shapes.valueBytes);
-  const gaps = [
-    (shapes.keyPrefixBytes < keyPrefixBytes || shapes.bulkKeyBytes.length < bulkKeyBytes.length) &&
-      describe(longestKey ? `no keys over ${formatCount(longestKey)} bytes` : 'no long keys', limits.keyBytes),
-    shapes.valueBytes.length < valueBytes.length &&
-      describe(
-        longestValue ? `no values over ${formatCount(longestValue)} bytes` : 'no large values',
-        limits.valueBytes,
-      ),
-    shapes.bulkKeys < bulkKeys &&
-      describe(`${shapes.bulkKeys ? `only ${formatCount(shapes.bulkKeys)}` : 'no'} bulk keys`, limits.keys),
-  ].filter((gap) => gap !== false);
-  return { shapes, gaps: gaps.map(({ text }) => text), areRefused: gaps.every(({ isRefused }) => isRefused) };
+  return Object.fromEntries(Object.entries(fitted).filter(([, part]) => (Array.isArray(part) ? part.length : part) > 0));
 }
 
-/** Returns the very same spec if the store takes all of it. */
-export function fitSpec(spec: CompleteSpec, limits = NOTHING_TAKEN): ShapeGaps & { readonly spec: CompleteSpec } {
-  const { shapes, gaps, areRefused } = fitShapes(shapesOf(spec) ?? {}, limits);
-  return { spec: gaps.length === 0 ? spec : withShapes(spec, shapes), gaps, areRefused };
+/** "a key of 300 bytes and a value that was a text of 24 bytes". Empty for plain data. */
+export const describeLengths = ({ keyBytes, valueBytes }: Lengths): string[] => [
+  ...(keyBytes ? [`a key of ${formatCount(keyBytes)} bytes`] : []),
+  ...(valueBytes ? [`a text of ${formatCount(valueBytes)} bytes as its value`] : []),
+];
+
+/** Says what a failed call was sent with. The line, valid in JavaScript and in YAML, keeps the stated limits. */
+export function suggestLimits(spec: SpecNames, sent: readonly string[], found: Limits): string {
+  const fields = Object.entries({ ...limitsOf(spec), ...found }).map(([name, limit]) => `${name}: ${limit}`);
+  return `it was sent with ${joinWithAnd(sent)}. If the store is not meant for that, add this to the system: limits: { ${fields.join(', ')} }`;
 }

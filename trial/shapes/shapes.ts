@@ -1,23 +1,17 @@
 /**
  * The shapes of a trial's data: how long its keys and values are on their way to the store, and how many keys the store
  * holds. The history keeps short keys and small numbers. encoding.ts converts between the two, bulk.ts loads the many
- * keys, and preflight.ts learns which shapes a store takes.
+ * keys, and limits.ts keeps all within what the system states.
  */
 
 import { draws, pick } from '../../runtime/draw.ts';
-import { withoutUndefined } from '../../trial/project/project.ts';
+import type { Limits } from '../../systems/running-system.ts';
+import { groupOfKey } from '../../workload/rotating-keys.ts';
 import { type SpecNames, workloadOf } from '../spec/definitions.ts';
 import type { CompleteSpec } from '../spec/schema.ts';
 import type { Shapes } from '../spec/shapes.ts';
+import { fitShapes, type Lengths, limitsOf } from './limits.ts';
 
-/** The lengths that a key and its value have in the store. Without one, that part is sent as it is. */
-export interface Lengths {
-  readonly keyBytes?: number | undefined;
-  readonly valueBytes?: number | undefined;
-}
-
-/** No built-in workload's own key is longer. */
-export const PLAIN_KEY_BYTES_MAX = 10;
 /** So many bulk keys are enough to have each length that a hunt draws, both on a kept key and on a deleted one. */
 export const SWEEP_KEYS = 128;
 /** Neighbours with one length differ only in their last bytes, so any shorter prefix confuses them. */
@@ -28,10 +22,13 @@ const EXPENSIVE_ONE_IN = 16;
 /** Between the rotating keys and the write-once keys. */
 const FIRST_BULK_NUMBER = 800_001;
 
-/** Bulk keys need `read` and `write`, and a register's model to judge them. */
+/** The workload's own keys would make a store fail only under faults. So about as many more bulk keys are written. */
+const SPARE_KEYS = { factor: 2, max: 500 };
+
+/** Bulk keys need a workload whose final reads and model Ordeal knows. */
 export function takesBulkKeys(names: SpecNames): boolean {
-  const { isRegister, hasOwnRules } = workloadOf(names).traits;
-  return isRegister && !hasOwnRules;
+  const { takesShapes, hasOwnRules } = workloadOf(names).traits;
+  return takesShapes && !hasOwnRules;
 }
 
 /** Undefined if the trial's data is plain. `valueBytes` is short for a single length of values. */
@@ -40,8 +37,22 @@ export function shapesOf(spec: CompleteSpec): Shapes | undefined {
   if (largeValues === false || (shapes ?? valueBytes) === undefined) return undefined;
   const { takesShapes, isRegister } = workloadOf(spec).traits;
   // A user's workload of registers takes `valueBytes` even if it declares nothing.
-  if (shapes === undefined) return isRegister && valueBytes !== undefined ? { valueBytes: [valueBytes] } : undefined;
-  return takesShapes ? normalize({ ...shapes, ...(!takesBulkKeys(spec) && { bulkKeys: undefined }) }) : undefined;
+  if (!(shapes === undefined ? isRegister : takesShapes)) return undefined;
+  const wanted = {
+    ...(shapes ?? { valueBytes: [valueBytes as number] }),
+    ...(!takesBulkKeys(spec) && { bulkKeys: undefined }),
+    // One scan reads all bulk keys, so they share the workload's prefix.
+    ...(!isRegister && { bulkKeyBytes: undefined }),
+  };
+  return normalize(wanted, limitsOf(spec));
+}
+
+/** The shapes with the spare bulk keys. */
+export function sentShapesOf(spec: CompleteSpec): Shapes | undefined {
+  const shapes = shapesOf(spec);
+  if (shapes?.bulkKeys === undefined) return shapes;
+  const bulkKeys = shapes.bulkKeys + Math.min(SPARE_KEYS.factor * shapes.bulkKeys, SPARE_KEYS.max);
+  return normalize({ ...shapes, bulkKeys }, limitsOf(spec));
 }
 
 /** The spec with these shapes in place of its own. */
@@ -52,13 +63,8 @@ export function withShapes(given: CompleteSpec, wanted: Shapes | undefined): Com
   return earlier === undefined && shapes.valueBytes?.join() === String(valueBytes) ? given : { ...spec, shapes };
 }
 
-function normalize({ keyPrefixBytes, valueBytes, bulkKeys, bulkKeyBytes }: Shapes): Shapes | undefined {
-  const shapes = withoutUndefined({
-    keyPrefixBytes: keyPrefixBytes || undefined,
-    valueBytes: valueBytes?.length ? valueBytes : undefined,
-    bulkKeys: bulkKeys || undefined,
-    bulkKeyBytes: bulkKeys && bulkKeyBytes?.length ? bulkKeyBytes : undefined,
-  });
+function normalize(wanted: Shapes, limits: Limits = {}): Shapes | undefined {
+  const shapes = fitShapes(wanted, limits);
   return Object.keys(shapes).length > 0 ? shapes : undefined;
 }
 
@@ -67,19 +73,17 @@ export const formatBulkKey = (position: number): string => `k${FIRST_BULK_NUMBER
 /** The lengths of the key and of one of its values. They do not depend on the seed, so reruns keep them. */
 export function lengthsOf(shapes: Shapes, key: string | null, value = 0): Lengths {
   const { keyPrefixBytes, valueBytes = [], bulkKeys = 0, bulkKeyBytes = [] } = shapes;
-  const position = Number(key?.slice(1)) - FIRST_BULK_NUMBER;
+  const position = key === null ? -1 : Number(groupOfKey(key).slice(1)) - FIRST_BULK_NUMBER;
+  const keyBytes = keyPrefixBytes && key !== null ? keyPrefixBytes + key.length : undefined;
   if (position >= 0 && position < bulkKeys)
     return {
-      keyBytes: takeInTurn(bulkKeyBytes, Math.floor(position / KEYS_PER_LENGTH)),
+      keyBytes: bulkKeyBytes.length > 0 ? takeInTurn(bulkKeyBytes, Math.floor(position / KEYS_PER_LENGTH)) : keyBytes,
       valueBytes: takeInTurn(valueBytes, Math.floor(position / 2)),
     };
   const draw = draws(0, `shapes.${key}`);
   const cheap = valueBytes.filter((bytes) => bytes <= CHEAP_BYTES_MAX);
   const choices = cheap.length === 0 || draw(value, 0) % EXPENSIVE_ONE_IN === 0 ? valueBytes : cheap;
-  return {
-    keyBytes: keyPrefixBytes && key !== null ? keyPrefixBytes + key.length : undefined,
-    valueBytes: choices.length === 0 ? undefined : pick(draw(value, 1), choices),
-  };
+  return { keyBytes, valueBytes: choices.length === 0 ? undefined : pick(draw(value, 1), choices) };
 }
 
 /** Each length once, and then only the cheap ones. */

@@ -4,6 +4,8 @@
  */
 
 import { z } from 'zod';
+import { MS } from '../../../history/time-units.ts';
+import type { FaultParams } from '../../../history/trial-records.ts';
 import { between, pick } from '../../../runtime/draw.ts';
 import { requireControl } from '../../../world/world.ts';
 import { type Fault, toFaultEffect } from '../../fault.ts';
@@ -31,6 +33,12 @@ const schema = targetSchema.extend({
   pattern: patternSchema,
   offsetMs: z.number().int().min(-OFFSET_MS_MAX).max(OFFSET_MS_MAX),
 });
+
+/** How far healing sets back a clock that this fault has shifted for so long. */
+export function stepBackNsOf({ pattern, offsetMs = 0 }: FaultParams, durationNs: number): number {
+  if (pattern === 'strobe') return Math.abs(offsetMs) * MS;
+  return Math.max(0, Math.ceil(offsetMs * (pattern === 'drift' ? durationNs / DRIFT_MS : MS)));
+}
 
 export const wallClock: Fault = {
   name: 'clock',

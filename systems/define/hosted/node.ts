@@ -18,6 +18,7 @@
  *     });
  */
 
+import type { Limits } from '../../running-system.ts';
 import type { Invocation, Json } from '../../../history/operation.ts';
 import type { NodeHost } from '../../../world/host.ts';
 import type { NodeReport, OptionDefaults, OptionValues } from '../system.ts';
@@ -48,6 +49,16 @@ export interface NodeDefinition<O extends OptionDefaults = OptionDefaults, State
    * Default: true with `raft: true`.
    */
   readonly majorityServes?: boolean;
+  /**
+   * True if only the leader serves, or `'writes'` if only it takes writes. Otherwise every node must serve, unless it
+   * replies with `notDone`.
+   */
+  readonly leaderOnly?: boolean | 'writes';
+  /**
+   * What the store takes: `{ keyBytes: 250, valueBytes: 1000, keyCount: 5000 }`. `valueBytes: 0` means only numbers.
+   * Without a limit, keys and values may be texts, long and many.
+   */
+  readonly limits?: Limits;
   /**
    * How long a lease lasts from the call of its `acquire`; 0 for a lock that never expires. A function receives the
    * options.

@@ -215,7 +215,13 @@ export const descriptionSchema = z
       'True if `status` gives a Raft role and term. Two leaders of one term are then a violation, and so is a former leader that serves in a lower term.',
     ),
     majorityServes: systemFields.majorityServes.describe(
-      'True if a healthy majority must serve within `recoveryMs` while the other nodes are down or cut off. Default: true with `raft: true`.',
+      'True if a healthy majority must serve within `recoveryMs` while the other nodes are down or cut off. Default: true with `raft: true`, or with a `failoverMs` above 0.',
+    ),
+    leaderOnly: systemFields.leaderOnly.describe(
+      'True if only the leader serves, or `writes` if only it takes writes. Otherwise every node must serve, unless its answer counts as not done.',
+    ),
+    limits: systemFields.limits.describe(
+      'What the store takes: `{ keyBytes: 250, valueBytes: 1000, keyCount: 5000 }`. `valueBytes: 0` means only numbers. Without a limit, keys and values may be texts, long and many.',
     ),
     startMs: systemFields.startMs.describe('How long a node may take to become ready. Default: 30 s.'),
     failoverMs: millisecondsSchema

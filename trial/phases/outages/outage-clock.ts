@@ -120,10 +120,10 @@ export class OutageClock {
     streak.lastAt = this.#trial.system.world.clock.now();
     streak.hasOnlyRefusals &&= answer.outcome === 'fail';
     streaks.set(client.home, streak);
-    const overdueSince = invokedAt - this.#trial.spec.recoveryMs * MS;
-    if (failures < FAILURES_OF_A_CLIENT_MIN || streak.since >= overdueSince) return;
+    const isOverdue = ({ since }: Pick<Outage, 'since'>): boolean => invokedAt > this.#trial.deadlines.after(since);
+    if (failures < FAILURES_OF_A_CLIENT_MIN || !isOverdue(streak)) return;
     const outage = this.findOutage();
-    if (outage !== null && outage.since < overdueSince)
+    if (outage !== null && isOverdue(outage))
       this.#context.onOverdue({ ...outage, hasOnlyRefusals: streak.hasOnlyRefusals });
   }
 
