@@ -1,8 +1,9 @@
 /** Resolves a TRIAL or FILE argument to a stored trial, a bundle, a spec, a corpus entry, or a history. */
 
-import { existsSync, readFileSync, statSync } from 'node:fs';
+import { existsSync, statSync } from 'node:fs';
 import { isBundle } from '../history/bundle/bundle.ts';
 import { withSlashes } from '../runtime/slashes.ts';
+import { readTextFile } from '../runtime/text-file.ts';
 import { InputError } from '../trial/input-error.ts';
 import type { ProjectFlags } from '../trial/project/project.ts';
 import { loadSpec } from '../trial/project/recorded.ts';
@@ -58,7 +59,7 @@ function readSpecJson(file: string): object | null {
   if (statSync(file).size > SPEC_BYTES_MAX) return null;
   let parsed: unknown;
   try {
-    parsed = JSON.parse(readFileSync(file, 'utf8').trim());
+    parsed = JSON.parse(readTextFile(file));
   } catch {
     return null;
   }

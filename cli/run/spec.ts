@@ -3,9 +3,9 @@
  * an earlier trial, and flags override its fields.
  */
 
-import { readFileSync } from 'node:fs';
 import { isDeepStrictEqual } from 'node:util';
 import { openResultsDatabase } from '../../history/store/results-database.ts';
+import { readTextFile } from '../../runtime/text-file.ts';
 import { messageOf } from '../../runtime/user-code/user-results.ts';
 import { buildRerunSpec } from '../../series/repro/rerun-spec.ts';
 import { InputError } from '../../trial/input-error.ts';
@@ -108,7 +108,7 @@ function dropUnknownOptions(fields: SpecFields, { set = {} }: SpecFlags): SpecFi
 function readSpecFile(path: string): object {
   let text: string;
   try {
-    text = readFileSync(path, 'utf8').trim();
+    text = readTextFile(path).trim();
   } catch (error) {
     const isMissing = (error as NodeJS.ErrnoException).code === 'ENOENT';
     throw new InputError(`cannot read the spec ${path}: ${isMissing ? 'there is no such file' : messageOf(error)}`);

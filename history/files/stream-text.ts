@@ -2,6 +2,7 @@
 
 import { closeSync, openSync, readSync } from 'node:fs';
 import type { TextDecoder as Decoder } from 'node:util';
+import { getBOMEncoding } from '@exodus/bytes/encoding-lite.js';
 import { HistoryError } from '../formats/format.ts';
 
 type Chunks = AsyncIterable<Buffer | string> | Iterable<Buffer>;
@@ -62,18 +63,14 @@ async function* gunzip(first: Buffer, rest: AsyncIterable<Buffer>): AsyncGenerat
   }
 }
 
-/** Converts the input to UTF-8. Detects UTF-16 by its byte-order mark or by alternating zero bytes at the start. */
+/**
+ * Converts from the encoding that the byte order mark names. UTF-8 passes unchanged, so that the parser can name a line
+ * with invalid bytes.
+ */
 async function* convertToUtf8(chunks: AsyncIterable<Buffer>): AsyncGenerator<Buffer> {
-  let decoder: Decoder | null | undefined;
+  let decoder: Decoder | undefined;
   for await (const chunk of chunks) {
-    if (decoder === undefined) decoder = detectUtf16(chunk);
-    yield decoder === null ? chunk : Buffer.from(decoder.decode(chunk, { stream: true }));
+    decoder ??= new TextDecoder(getBOMEncoding(chunk) ?? 'utf-8');
+    yield decoder.encoding === 'utf-8' ? chunk : Buffer.from(decoder.decode(chunk, { stream: true }));
   }
-}
-
-function detectUtf16(head: Buffer): Decoder | null {
-  const [a, b, c, d] = head;
-  if ((a === 0xff && b === 0xfe) || (a !== 0 && b === 0 && c !== 0 && d === 0)) return new TextDecoder('utf-16le');
-  if ((a === 0xfe && b === 0xff) || (a === 0 && b !== 0 && c === 0 && d !== 0)) return new TextDecoder('utf-16be');
-  return null;
 }

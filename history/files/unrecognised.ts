@@ -46,7 +46,7 @@ export function createUnrecognisedError(head: Buffer, signs: SignsOfHistory): Hi
   const text = head.toString();
   if (text.trim() === '') return new UnrecognisedError('the file is empty', 'nothing');
   if (head.includes(0))
-    return new UnrecognisedError('is not a text file, so it cannot be read as a history', 'no text');
+    return new UnrecognisedError('is not a text file in UTF-8, or in UTF-16 with a byte order mark', 'no text');
   const rows = text
     .split(/\r\n|\r|\n/)
     .map((line) => line.split(/[;,\t|]/).map((name) => name.trim().replace(/^"|"$/g, '')));

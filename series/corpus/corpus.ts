@@ -3,11 +3,12 @@
  * the spec of a past failure, usually shrunk. check-entry.ts runs them.
  */
 
-import { existsSync, readdirSync, readFileSync } from 'node:fs';
+import { existsSync, readdirSync } from 'node:fs';
 import { basename, join, resolve } from 'node:path';
 import { z } from 'zod';
 import { relativePath } from '../../runtime/slashes.ts';
 import { pluralize } from '../../runtime/text.ts';
+import { readTextFile } from '../../runtime/text-file.ts';
 import { DEFAULT_SYSTEM } from '../../systems/registry.ts';
 import { softwareSchema } from '../../trial/environment/software.ts';
 import { InputError } from '../../trial/input-error.ts';
@@ -156,7 +157,7 @@ function listEntryFiles(directory: string): string[] {
 
 function readEntry(file: string): z.output<typeof entrySchema> {
   try {
-    return entrySchema.parse(JSON.parse(readFileSync(file, 'utf8').trim()));
+    return entrySchema.parse(JSON.parse(readTextFile(file)));
   } catch (error) {
     throw new InputError(`${file} is not a corpus entry: ${describeError(error)}`);
   }

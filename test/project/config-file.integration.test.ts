@@ -56,6 +56,14 @@ describe('ordeal.yml', () => {
   });
 });
 
+it('reads a configuration and a spec in UTF-16, as PowerShell writes them', async () => {
+  const root = projectWith({});
+  writeFileSync(path.join(root, 'ordeal.yaml'), '\uFEFFsystem: etcd\r\n', 'utf16le');
+  writeFileSync(path.join(root, 'spec.json'), '\uFEFF{"nodez": 1}', 'utf16le');
+  expect((await ordeal(root, PLAN)).out).toContain('etcd');
+  expect(await ordeal(root, 'run --spec spec.json')).toMatchObject(refusal('nodez'));
+});
+
 describe('an empty file', () => {
   const EMPTY = ['', ' \r\n\n', '# system: ./store.js\n', '\uFEFF', '---\n', '---\n...\n', 'null', '~'];
 

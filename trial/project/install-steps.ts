@@ -3,10 +3,11 @@
  * that the system starts.
  */
 
-import { existsSync, readFileSync } from 'node:fs';
+import { existsSync } from 'node:fs';
 import path from 'node:path';
 import { z } from 'zod';
 import { isInside } from '../../runtime/slashes.ts';
+import { readTextFile } from '../../runtime/text-file.ts';
 import { splitCommand } from '../../systems/maelstrom/node-programs.ts';
 import { isFileName } from '../spec/file-name.ts';
 import { findGoBuildCommands } from './go-build.ts';
@@ -55,7 +56,7 @@ const manifestSchema = z.object({ scripts: names, dependencies: names, devDepend
 /** The project's package.json; empty if it is missing or unreadable. */
 export function readPackageJson(root: string): z.output<typeof manifestSchema> {
   try {
-    return manifestSchema.parse(JSON.parse(readFileSync(path.join(root, 'package.json'), 'utf8').trim()));
+    return manifestSchema.parse(JSON.parse(readTextFile(path.join(root, 'package.json'))));
   } catch {
     return {};
   }

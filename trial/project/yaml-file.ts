@@ -1,8 +1,9 @@
 /** Reads a YAML file against a schema, and reports each problem with its line number and a suggested fix. */
 
-import { readFileSync, statSync } from 'node:fs';
+import { statSync } from 'node:fs';
 import { isMap, isScalar, LineCounter, parseDocument } from 'yaml';
 import { z } from 'zod';
+import { readTextFile } from '../../runtime/text-file.ts';
 import { describeUnknownName, InputError } from '../input-error.ts';
 
 const FILE_BYTES_MAX = 1_000_000;
@@ -18,7 +19,7 @@ export function readYamlText(file: string): string {
     if (status.size > FILE_BYTES_MAX)
       throw new InputError(`${file} is larger than ${FILE_BYTES_MAX} bytes: is it a configuration?`);
     // The parser does not end a line at a lone CR, so a first comment would hide the whole file.
-    const read = (): string => readFileSync(file, 'utf8').replace(/\r(?!\n)/g, '\n');
+    const read = (): string => readTextFile(file).replace(/\r(?!\n)/g, '\n');
     return status.isFile() ? read() : streamedTexts.getOrInsertComputed(file, read);
   } catch (error) {
     if (error instanceof InputError) throw error;

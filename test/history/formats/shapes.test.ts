@@ -36,7 +36,6 @@ const table = (names: string, separator = ','): string =>
 
 test.each<[string, string | Buffer]>([
   ['UTF-16 with a byte-order mark', Buffer.from(`\uFEFF${TXT}`, 'utf16le')],
-  ['UTF-16 without one', Buffer.from(EDN, 'utf16le')],
   ['lines that end in CR', TXT.replaceAll('\n', '\r')],
   ['blanks for tabs', LOG.replaceAll('\t', '    ')],
   ['semicolons for tabs', TXT.replaceAll('\t', ';')],

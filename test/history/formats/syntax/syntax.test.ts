@@ -43,9 +43,8 @@ test('a cell is a value only if all of it is one', () => {
 
 test.each([
   ['UTF-8', Buffer.from(TABLE)],
-  ['UTF-16LE', Buffer.from(TABLE, 'utf16le')],
-  ['UTF-16BE', Buffer.from(TABLE, 'utf16le').swap16()],
-  ['UTF-16BE with a byte-order mark', Buffer.from(`\uFEFF${TABLE}`, 'utf16le').swap16()],
+  ['UTF-16LE', Buffer.from(`\uFEFF${TABLE}`, 'utf16le')],
+  ['UTF-16BE', Buffer.from(`\uFEFF${TABLE}`, 'utf16le').swap16()],
 ])('a table in %s keeps its characters and line numbers when it arrives byte by byte', async (_, bytes) => {
   const pieces = [bytes.subarray(0, 4), ...[...bytes.subarray(4)].map((byte) => Buffer.of(byte))];
   const { operations, lineOf } = await readHistory(Readable.from(pieces));
@@ -57,6 +56,7 @@ test.each([
 
 test.each([
   ['truncated', gzipSync(TABLE).subarray(0, -4)],
+  ['UTF-16 with a byte order mark', Buffer.from(TABLE, 'utf16le')],
   ['a zip file', 'PK\x03\x04'],
   ['no closing quote', `${TABLE}write,"3`],
   ['5 cells', `${TABLE}write,3,5,6,7`],
