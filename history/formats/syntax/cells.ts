@@ -1,5 +1,6 @@
 /** The cells of a line, as spreadsheets and loggers write them. */
 
+import { CsvError, parse } from 'csv-parse/sync';
 import type { Json } from '../../operation.ts';
 import { HistoryError } from '../format.ts';
 import { ValueReader } from './value-reader.ts';
@@ -8,19 +9,23 @@ export const SEPARATORS = [';', ',', '\t', '|'];
 /** Columns may also be separated by spaces, provided that no cell is empty. */
 export const BLANKS = ' ';
 
-/** A cell that contains the separator is quoted. */
-export function splitCells(line: string, separator: string): string[] {
-  if (separator === BLANKS) return line.trim().split(/\s+/);
-  // Even without quotes, this loop is faster than `split`.
-  const cells: string[] = [];
-  for (let at = 0; at <= line.length;) {
-    const quoted = line[at] === '"' ? /^"((?:[^"]|"")*)"/.exec(line.slice(at)) : null;
-    const end = line.indexOf(separator, at + (quoted?.[0].length ?? 0));
-    const to = end < 0 ? line.length : end;
-    cells.push(quoted === null ? line.slice(at, to) : (quoted[1] ?? '').replaceAll('""', '"'));
-    at = to + 1;
+/**
+ * The trimmed cells of one row, or null if a quoted cell is not closed. A row of one line may have stray quotes, which
+ * stay in its cells. A row of several lines may not, or two stray quotes would join the rows between them.
+ */
+export function splitCells(row: string, separator: string): string[] | null {
+  if (separator === BLANKS) return row.trim().split(/\s+/);
+  // Setting up the parser takes longer than all else that is done with a row.
+  if (!row.startsWith('"') && !row.includes(`${separator}"`)) return row.split(separator).map((cell) => cell.trim());
+  try {
+    const isOneLine = !row.includes('\n');
+    const [cells = []] = parse(row, { delimiter: separator, relax_quotes: isOneLine, rtrim: !isOneLine });
+    // The parser takes a quote for a stray one even if only padding follows it.
+    return cells.map((cell) => cell.replace(/^"(.*)"\s+$/, '$1').trim());
+  } catch (error) {
+    if (error instanceof CsvError) return null;
+    throw error;
   }
-  return cells;
 }
 
 export const replaceDecimalComma = (cell: string): string => cell.replace(/^(-?\d+),(\d+(?:E[+-]\d+)?)$/, '$1.$2');

@@ -219,10 +219,10 @@ export class DocumentParser {
   }
 
   #readRow(table: TableParser, line: number): void {
-    const text = table.takeRow(this.#reader);
-    const cells = table.cellsOf(text, line);
+    const row = table.takeRow(this.#reader);
+    const cells = table.cellsOf(row, line);
     if (cells === null) return;
-    if (!this.#reader.isLineUtf8) throw new HistoryError(describeInvalidUtf8(text), line);
+    if (!this.#reader.isLineUtf8) throw new HistoryError(describeInvalidUtf8(row.text), line);
     this.#sink.add(table.layout, cells, line);
   }
 }

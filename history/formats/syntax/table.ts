@@ -12,7 +12,11 @@ const CELL_LINES_MAX = 1000;
 const OTHER_ROWS = 'rows without an operation';
 /** Tells a header from data and prose: at most three words, which do not begin with a digit. */
 const COLUMN_NAME = /^(?:[^\s\d[{]\S*(?: \S+){0,2})?$/;
-const hasOddQuotes = (line: string): boolean => line.split('"').length % 2 === 0;
+
+interface Row {
+  readonly text: string;
+  readonly cells: readonly string[];
+}
 
 export class TableParser {
   readonly layout: RecordLayout;
@@ -27,13 +31,13 @@ export class TableParser {
   /** The table that this line is the header of. Without a map, it must name a function, and a type or a start. */
   static fromHeader(line: string, fields: FieldNames, audit: ReadAudit): TableParser | null {
     for (const separator of [...SEPARATORS, BLANKS]) {
-      const names = line.includes(separator) ? splitCells(line, separator).map((cell) => cell.trim()) : [];
+      const names = line.includes(separator) ? (splitCells(line, separator) ?? []) : [];
       // Ordinary prose may contain these words too.
       const isProse = separator === BLANKS && (names.length < 4 || !names.every((name) => fields.isField(name)));
       if (!isProse && fields.canFormRecord(names)) return new TableParser(names, separator, fields, audit);
     }
     for (const separator of fields.isMapped ? SEPARATORS : []) {
-      const names = splitCells(line, separator).map((cell) => cell.trim());
+      const names = splitCells(line, separator) ?? [];
       if (names.filter(Boolean).length >= 3 && names.every((name) => COLUMN_NAME.test(name)))
         return new TableParser(names, separator, fields, audit);
     }
@@ -52,28 +56,28 @@ export class TableParser {
   }
 
   /** A quoted cell may span several lines. */
-  takeRow(reader: ByteReader): string {
+  takeRow(reader: ByteReader): Row {
     const { line } = reader;
     let text = reader.restOfLine();
     reader.endLine();
-    let isInsideQuotes =
-      text.includes('"') && hasOddQuotes(text) && splitCells(text, this.#separator).at(-1)?.[0] === '"';
-    for (let lines = 1; isInsideQuotes; lines++) {
+    let cells = splitCells(text, this.#separator);
+    for (let lines = 1; cells === null; lines++) {
       reader.requireBuffered(1);
       if (reader.rest === 0 || lines === CELL_LINES_MAX)
         throw new HistoryError('a quoted cell starts here and has no closing quote', line);
       const more = reader.restOfLine();
       reader.endLine();
       text += `\n${more}`;
-      isInsideQuotes = !hasOddQuotes(more);
+      if (more.includes('"')) cells = splitCells(text, this.#separator);
     }
-    return text;
+    return { text, cells };
   }
 
   /** Null for a row that holds no record. */
-  cellsOf(text: string, line: number): RecordValues | null {
+  cellsOf(row: Row, line: number): RecordValues | null {
+    const { text } = row;
     const { names } = this.layout;
-    const cells = splitCells(text, this.#separator).map((cell) => cell.trim() || undefined);
+    const cells = row.cells.map((cell) => cell || undefined);
     // Concatenated tables repeat their header.
     if (cells.every((cell, at) => cell === undefined || cell === names[at])) return null;
     // The header may be followed by a row of units or a divider, and the table by notes or totals.

@@ -31,7 +31,7 @@ test.each(['[010]', '[#object[010] 010]', '1e999', '"\\q"'])('the EDN %s is refu
 });
 
 test('a cell is a value only if all of it is one', () => {
-  expect(splitCells('007,TRUE,[1] x,"a,""b""",-1.5,', ',').map(parseCell)).toEqual([
+  expect(splitCells('007,TRUE,[1] x,"a,""b""",-1.5,', ',')?.map(parseCell)).toEqual([
     '007',
     true,
     '[1] x',
@@ -39,6 +39,15 @@ test('a cell is a value only if all of it is one', () => {
     -1.5,
     '',
   ]);
+});
+
+test.each([
+  ['"a, b"  ', 'a, b'],
+  ['"a,\nb" ', 'a,\nb'],
+  ['"a" is gone', '"a" is gone'],
+  ['5" disk', '5" disk'],
+])('the cell %j is read as %j', async (cell, value) => {
+  expect((await readText(`op,value,start,end\nwrite,${cell},1,2\n`)).operations).toMatchObject([{ value }]);
 });
 
 test.each([
@@ -59,6 +68,7 @@ test.each([
   ['UTF-16 with a byte order mark', Buffer.from(TABLE, 'utf16le')],
   ['a zip file', 'PK\x03\x04'],
   ['no closing quote', `${TABLE}write,"3`],
+  ['no closing quote', `${TABLE}write,"a,5,6\nwrite,"b,7,8`],
   ['5 cells', `${TABLE}write,3,5,6,7`],
   ['2 cells', `${TABLE}write,3`],
 ])('a damaged file is refused with "%s"', async (message, text) => {
