@@ -34,6 +34,7 @@ export class TimeParser {
   #zoneMinutes: number | undefined;
   #zonesDiffer = false;
   #firstSlashedDate: string | undefined;
+  readonly #secondsByMidnight = new Map<string, number | undefined>();
   /**
    * Tracks midnight rollover for times without a date. Holds the previous time in seconds, counted from the start of
    * the first day.
@@ -81,16 +82,21 @@ export class TimeParser {
       this.#zonesDiffer ||= /[+-]\d{4}$/.test(text);
       return Number.isNaN(ms) ? undefined : this.#subtractBase(`${ms}000000`);
     }
-    const { y, m, d, y2, m2, d2, slashed, h, min, s, fraction = '', noon, zone = '0', minutes = '0' } = found;
+    const { y, m, d, y2, m2, d2, slashed, h, min, s, fraction = '', noon, zone = '+00', minutes = '00' } = found;
     // Whether the day or the month comes first does not matter within one day.
     this.#firstSlashedDate ??= slashed;
     if (slashed !== this.#firstSlashedDate) return undefined;
-    const [month, day, year] = (slashed ?? `${m ?? m2 ?? 1}/${d ?? d2 ?? 1}/${y ?? y2 ?? 1970}`).split('/').map(Number);
+    const [first, second, third] = slashed?.split('/') ?? [];
+    const [month = '1', day = '1'] = Number(first) > 12 ? [second, first] : [first ?? m ?? m2, second ?? d ?? d2];
+    const date = `${third ?? y ?? y2 ?? 1970}-${month.padStart(2, '0')}-${day.padStart(2, '0')}`;
+    const midnight = this.#secondsByMidnight.getOrInsertComputed(`${date}T00:00${zone}:${minutes}`, parseIsoSeconds);
+    if (midnight === undefined) return undefined;
     const hour = noon === undefined ? Number(h) : (Number(h) % 12) + (/p/i.test(noon) ? 12 : 0);
     const offset = Number(zone) * 60 + (zone.startsWith('-') ? -Number(minutes) : Number(minutes));
     this.#zoneMinutes ??= offset;
     this.#zonesDiffer ||= offset !== this.#zoneMinutes;
-    let seconds = Date.UTC(year as number, (month as number) - 1, day, hour, Number(min) - offset, Number(s)) / 1000;
+    // Loggers write times such as 24:00:01 and 10:00:60, which Temporal would refuse or change.
+    let seconds = midnight + hour * 3600 + Number(min) * 60 + Number(s);
     if ((slashed ?? y ?? y2) === undefined) {
       seconds += Math.round(((this.#previousSeconds ?? seconds) - seconds) / SECONDS_PER_DAY) * SECONDS_PER_DAY;
       this.#previousSeconds = seconds;
@@ -157,6 +163,16 @@ export class TimeParser {
     if (epochUnit !== undefined)
       return { clock, notes: [`times are taken as ${EPOCH_UNITS.get(epochUnit)} since 1970`] };
     return { clock, notes: this.#hasFractions ? ['times with fractions are taken as seconds'] : [] };
+  }
+}
+
+/** Seconds since 1970; undefined for a day or an offset that does not exist. */
+function parseIsoSeconds(text: string): number | undefined {
+  try {
+    return Temporal.Instant.from(text).epochMilliseconds / 1000;
+  } catch (error) {
+    if (error instanceof RangeError) return undefined;
+    throw error;
   }
 }
 
