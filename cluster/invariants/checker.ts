@@ -8,6 +8,7 @@
  */
 
 import type { Json } from '../../history/operation.ts';
+import { sameJson } from '../../history/same-json.ts';
 import type { InvariantFacts } from '../../history/schemas/anomaly-facts.ts';
 import { CommittedHistory } from '../../world/raft-rules/committed-history.ts';
 import { leaderAppendOnly } from '../../world/raft-rules/leader-append-only.ts';
@@ -19,7 +20,6 @@ import { stateMachineSafety } from '../../world/raft-rules/state-machine-safety.
 import type { OpenRequest, SimulatedNode } from '../../world/simulator/node.ts';
 import type { SimulatorState } from '../../world/simulator/state.ts';
 import type { InvariantWatch } from '../../world/simulator/watch.ts';
-import { jsonEqual } from '../kv/json-value.ts';
 import type { SnapshotChunk } from '../raft/messages.ts';
 import type { RaftFrame, RaftNodeId } from '../raft/types.ts';
 import type { ClientResponse } from '../replica/client-protocol.ts';
@@ -70,7 +70,7 @@ type InvariantFactory = (
 /** State invariants: they must hold however the state was reached. */
 export const STATE_INVARIANTS: readonly InvariantFactory[] = [
   electionSafety,
-  (context) => logMatching(context, (a, b) => jsonEqual(a as unknown as Json, b as unknown as Json)),
+  (context) => logMatching(context, (a, b) => sameJson(a as unknown as Json, b as unknown as Json)),
   leaderAppendOnly,
   leaderCompleteness,
   stateMachineSafety,

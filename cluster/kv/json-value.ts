@@ -1,33 +1,11 @@
 /**
- * Equality and hashing of JSON values. Both ignore the order of an object's keys and agree with each other: equal
- * values have equal hashes. Objects are read by their own keys only, so a key like `__proto__` is a key like any other.
+ * Validation and hashing of JSON values. Values that `sameJson` finds equal have equal hashes. Objects are read by their
+ * own keys only, so a key like `__proto__` is a key like any other.
  */
 
 import type { Json } from '../../history/operation.ts';
 
 type JsonObject = { readonly [name: string]: Json };
-
-/** Deep equality of two JSON values. */
-export function jsonEqual(a: Json, b: Json): boolean {
-  if (a === b) return true;
-  if (typeof a !== 'object' || typeof b !== 'object' || a === null || b === null) return false;
-  if (Array.isArray(a) || Array.isArray(b)) {
-    return Array.isArray(a) && Array.isArray(b) && arraysEqual(a, b);
-  }
-  return objectsEqual(a as JsonObject, b as JsonObject);
-}
-
-function arraysEqual(a: readonly Json[], b: readonly Json[]): boolean {
-  return a.length === b.length && a.every((value, at) => jsonEqual(value, b[at] as Json));
-}
-
-function objectsEqual(a: JsonObject, b: JsonObject): boolean {
-  const names = Object.keys(a);
-  return (
-    names.length === Object.keys(b).length &&
-    names.every((name) => Object.hasOwn(b, name) && jsonEqual(a[name] as Json, b[name] as Json))
-  );
-}
 
 /**
  * Whether `value` is JSON that can be stored: no undefined, functions, NaN or infinities, no objects with a prototype

@@ -7,9 +7,9 @@
  */
 
 import type { Json } from '../../history/operation.ts';
+import { sameJson } from '../../history/same-json.ts';
 import { changeCollection } from './collections.ts';
 import type { KvCommand, KvResult } from './command.ts';
-import { jsonEqual } from './json-value.ts';
 import { type RecordHash, SetHash } from './state-hash.ts';
 
 export type KvStep = Exclude<KvCommand, { readonly f: 'txn' }>;
@@ -111,7 +111,7 @@ export class KvStore {
         this.#set(step.key, step.value, undo);
         return { done: true, result: null };
       case 'cas': {
-        const matches = jsonEqual(this.get(step.key), step.expected);
+        const matches = sameJson(this.get(step.key), step.expected);
         if (matches) this.#set(step.key, step.value, undo);
         return { done: true, result: matches };
       }

@@ -16,7 +16,7 @@
 
 import { isFinalRead, type Json, type Operation } from '../../operation.ts';
 import { isRead } from '../../operation-names.ts';
-import { canonicalJson } from '../syntax/map-keys.ts';
+import { sameJson } from '../../same-json.ts';
 import { formatEdn } from './edn-text.ts';
 import { eventsInOrder } from './events-in-order.ts';
 import { completionOf, invocationValueOf, readsSets, sortAsSet } from './jepsen-values.ts';
@@ -90,8 +90,7 @@ function completionFields(operation: Operation, process: number, eventIndex: num
 function isResultRecoverable(operation: Operation, value: Json): boolean {
   if (operation.outcome !== 'ok') return operation.result === null;
   if (invocationValueOf(operation) !== operation.value) return false;
-  const repeatsArgument =
-    !isRead(operation.f) && (value === operation.value || canonicalJson(value) === canonicalJson(operation.value));
+  const repeatsArgument = !isRead(operation.f) && sameJson(value, operation.value);
   return (repeatsArgument ? null : value) === operation.result;
 }
 

@@ -7,6 +7,7 @@
 
 import type { Json, Operation, OperationOutcome } from '../../operation.ts';
 import { dependsOnState, hasRole, isRead, returnsFoundValue } from '../../operation-names.ts';
+import { sameJson } from '../../same-json.ts';
 import { canonicalJson } from '../syntax/map-keys.ts';
 
 export interface JepsenCompletion {
@@ -122,7 +123,7 @@ function repeatsSteps(value: Json, result: readonly Json[]): boolean {
     const completed = result[at];
     if (!Array.isArray(invoked) || !Array.isArray(completed) || completed.length < 2) return false;
     const comparedLength = isReadStep(invoked[0]) ? 2 : Math.max(invoked.length, completed.length);
-    return canonicalJson(invoked.slice(0, comparedLength)) === canonicalJson(completed.slice(0, comparedLength));
+    return sameJson(invoked.slice(0, comparedLength), completed.slice(0, comparedLength));
   });
 }
 

@@ -1,7 +1,8 @@
 import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
-import { hashJson, isJson, jsonEqual } from '../../../cluster/kv/json-value.ts';
+import { hashJson, isJson } from '../../../cluster/kv/json-value.ts';
 import type { Json } from '../../../history/operation.ts';
+import { sameJson } from '../../../history/same-json.ts';
 import { values } from './commands.ts';
 
 /** Naive equality: equal values have the same canonical text. */
@@ -16,7 +17,7 @@ test('values are equal exactly when their canonical texts are, and then have the
   await fc.assert(
     fc.property(values, values, (a, b) => {
       const equal = canonical(a) === canonical(b);
-      expect(jsonEqual(a, b)).toBe(equal);
+      expect(sameJson(a, b)).toBe(equal);
       expect(hashJson(a, 7) === hashJson(b, 7)).toBe(equal);
     }),
     { numRuns: 2000 },
@@ -27,7 +28,7 @@ test('a value equals its copy with the keys in another order', async () => {
   await fc.assert(
     fc.property(fc.dictionary(fc.string(), values), (fields) => {
       const turned = Object.fromEntries(Object.entries(fields).reverse());
-      expect(jsonEqual(fields, turned)).toBe(true);
+      expect(sameJson(fields, turned)).toBe(true);
       expect(hashJson(fields, 1)).toBe(hashJson(turned, 1));
     }),
   );
