@@ -7,6 +7,7 @@
 
 import type { Dispatcher } from 'undici';
 import type { Json } from '../../history/operation.ts';
+import { LineSplitter } from '../../runtime/line-splitter.ts';
 import { readCertificates } from '../address.ts';
 import { type Node, NotDone } from '../define/system.ts';
 
@@ -81,19 +82,16 @@ export function streamGateway<Answer>(
   const { origin, pathname } = new URL(`${endpoint.url}/v3/${path}`);
   const lines = requests.map((request) => JSON.stringify(request)).join('\n');
   return withLogin(endpoint, DEFAULT_TIMEOUT_MS, async ({ agent, headers = {} }) => {
-    let rest = '';
+    const splitter = new LineSplitter();
     try {
       // A stream may be idle for any time.
       const request = { origin, path: pathname, method: 'POST', body: lines, headers, bodyTimeout: 0, signal } as const;
-      for await (const chunk of (await agent.request(request)).body) {
-        const received = `${rest}${chunk}`.split('\n');
-        rest = received.pop() ?? '';
-        for (const line of received) onResponse(parseStreamLine(line));
-      }
+      for await (const chunk of (await agent.request(request)).body)
+        for (const line of splitter.split(chunk)) onResponse(parseStreamLine(line));
     } catch (error) {
       throw translateError(error as Error);
     }
-    if (rest !== '') parseStreamLine(rest);
+    for (const line of splitter.end()) parseStreamLine(line);
     throw new Error('the stream has ended');
   });
 }

@@ -6,6 +6,7 @@
 
 import { type ChildProcess, spawn } from 'node:child_process';
 import type { Readable } from 'node:stream';
+import { LineSplitter } from '../../../runtime/line-splitter.ts';
 import { IS_WINDOWS, NEW_PROCESS_GROUP } from '../../../runtime/platform.ts';
 import { isScriptOnWindows, killTree, ONLY_EXECUTABLES_HINT } from '../../../runtime/process/windows-processes.ts';
 import type { LogLevel } from '../../host.ts';
@@ -311,19 +312,10 @@ function buildInheritedEnv(): NodeJS.ProcessEnv {
 
 /** Cuts a stream of output into lines. A line that never ends is passed on in pieces. */
 function forEachLine(output: Readable | null, onLine: (text: string) => void, charsMax = LOG_LINE_CHARS_MAX): void {
-  let rest = '';
-  output?.setEncoding('utf8');
-  output?.on('data', (chunk: string) => {
-    const parts = chunk.split('\n');
-    parts[0] = rest + parts[0];
-    rest = parts.pop() ?? '';
-    for (const part of parts) onLine(IS_WINDOWS ? part.replace(/\r$/, '') : part);
-    if (rest.length > charsMax) {
-      onLine(rest);
-      rest = '';
-    }
-  });
-  output?.on('end', () => {
-    if (rest !== '') onLine(rest);
-  });
+  const splitter = new LineSplitter(charsMax);
+  const emit = (lines: readonly string[]): void => {
+    for (const line of lines) onLine(IS_WINDOWS ? line.replace(/\r$/, '') : line);
+  };
+  output?.on('data', (chunk: Buffer) => emit(splitter.split(chunk)));
+  output?.on('end', () => emit(splitter.end()));
 }

@@ -5,6 +5,7 @@
  */
 
 import { closeSync, openSync, readFileSync, readSync } from 'node:fs';
+import { LineSplitter } from '../../../runtime/line-splitter.ts';
 import type { Listener } from '../../lifecycle/listeners.ts';
 import { readOrEmpty } from './process-tree.ts';
 
@@ -80,11 +81,9 @@ function* readRows(table: string): Generator<string> {
   let file: number | undefined;
   try {
     file = openSync(table, 'r');
-    for (let rest = '', length = readSync(file, bytes); length > 0; length = readSync(file, bytes)) {
-      const rows = (rest + bytes.toString('latin1', 0, length)).split('\n');
-      rest = rows.pop() ?? '';
-      yield* rows;
-    }
+    const splitter = new LineSplitter();
+    for (let length = readSync(file, bytes); length > 0; length = readSync(file, bytes))
+      yield* splitter.split(bytes.subarray(0, length));
   } catch {
     // The process has ended.
   } finally {

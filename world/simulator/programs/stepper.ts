@@ -3,9 +3,9 @@
  * its threads until they wait. A step is due whenever the program has input or its next deadline arrives.
  */
 
-import { StringDecoder } from 'node:string_decoder';
 import { SECOND } from '../../../history/time-units.ts';
 import { below, draws } from '../../../runtime/draw.ts';
+import { LineSplitter } from '../../../runtime/line-splitter.ts';
 import type { DiskOptions } from '../options.ts';
 import type { StepRecord } from './records.ts';
 import { type StepResult, type Tracer, TracerError, type TracerLaunch } from './tracer.ts';
@@ -44,8 +44,8 @@ const BYTES_PER_SECOND_MAX = 128 * 1024 * 1024;
 export class Stepper {
   readonly #host: ProgramHost;
   readonly #wallOriginMs: number;
-  readonly #output = new LineSplitter();
-  readonly #errors = new LineSplitter();
+  readonly #output = new LineSplitter(LINE_CHARS_MAX);
+  readonly #errors = new LineSplitter(LINE_CHARS_MAX);
   #isStarted = false;
   #isWoken = false;
   #input = '';
@@ -166,19 +166,3 @@ export const isJvmOptionsNotice = (line: string): boolean => line.startsWith('Pi
 const NO_LINES: readonly string[] = [];
 /** A line that never ends is passed on in pieces. */
 const LINE_CHARS_MAX = 64 * 1024 * 1024;
-
-class LineSplitter {
-  readonly #decoder = new StringDecoder();
-  #partialLine = '';
-
-  split(bytes: Buffer, isLast: boolean): readonly string[] {
-    if (bytes.length === 0 && !isLast) return NO_LINES;
-    const lines = this.#decoder.write(bytes).split('\n');
-    lines[0] = this.#partialLine + lines[0];
-    this.#partialLine = lines.pop() ?? '';
-    if (this.#partialLine === '' || (!isLast && this.#partialLine.length <= LINE_CHARS_MAX)) return lines;
-    lines.push(this.#partialLine);
-    this.#partialLine = '';
-    return lines;
-  }
-}

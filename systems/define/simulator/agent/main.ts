@@ -7,6 +7,7 @@
  */
 
 import { because, reasonFor } from '../../../../history/reasons/reason.ts';
+import { LineSplitter } from '../../../../runtime/line-splitter.ts';
 import { onForeignExit } from '../../../../runtime/user-code/foreign-exit.ts';
 import { MONOTONIC_ORIGIN_NS } from '../../../../world/simulator/protocol/constants.ts';
 import type { SystemObserver } from '../../../running-system.ts';
@@ -38,12 +39,9 @@ simulator.register({
 });
 onForeignExit((code, place) => simulator.call('giveUp', because('code-exited', { code, place })));
 
-let partialLine = '';
-process.stdin.setEncoding('utf8').on('data', (text: string) => {
-  const lines = text.split('\n');
-  lines[0] = partialLine + lines[0];
-  partialLine = lines.pop() ?? '';
-  for (const line of lines) simulator.receive(line);
+const input = new LineSplitter();
+process.stdin.on('data', (chunk: Buffer) => {
+  for (const line of input.split(chunk)) simulator.receive(line);
 });
 
 const observer: SystemObserver = {
