@@ -7,18 +7,18 @@ import { expect, it } from 'vitest';
 
 const ROOT = join(import.meta.dirname, '../..');
 const { engines } = JSON.parse(readFileSync(join(ROOT, 'package.json'), 'utf8'));
-const OLDEST = Number(engines.node.replace('>=', ''));
+const OLDEST = engines.node.replace('>=', '');
 
-function runOnNode(major: number, file: string): { status: number | null; stderr: string } {
-  const pretend = `data:text/javascript,Object.defineProperty(process.versions,'node',{value:'${major}.0.0'})`;
+function runOnNode(version: string, file: string): { status: number | null; stderr: string } {
+  const pretend = `data:text/javascript,Object.defineProperty(process.versions,'node',{value:'${version}.0'})`;
   return spawnSync(process.execPath, ['--import', pretend, join(ROOT, file), '--version'], { encoding: 'utf8' });
 }
 
 it.each(['bin/ordeal.mjs', 'scripts/install-if-needed.mjs'])('%s refuses a Node that the package excludes', (file) => {
   const stderr = expect.stringContaining(`needs Node ${OLDEST} or newer`);
-  expect(runOnNode(OLDEST - 1, file)).toMatchObject({ status: 64, stderr });
+  for (const version of ['25.20', '26.8']) expect(runOnNode(version, file)).toMatchObject({ status: 64, stderr });
 });
 
-it.each([OLDEST, 100])('the command accepts Node %d', (major) => {
-  expect(runOnNode(major, 'bin/ordeal.mjs')).toMatchObject({ status: 0, stderr: '' });
+it.each([OLDEST, '100.0'])('the command accepts Node %s', (version) => {
+  expect(runOnNode(version, 'bin/ordeal.mjs')).toMatchObject({ status: 0, stderr: '' });
 });
