@@ -5,7 +5,6 @@
 
 import { formatColumnsOption } from '../history/formats/dialect/columns.ts';
 import { formatMark, toMarkWord } from '../history/formats/doubts/marks.ts';
-import { groupBy } from '../history/lists.ts';
 import type { Invocation, Operation } from '../history/operation.ts';
 import { COMMIT, hasRole, putsValue } from '../history/operation-names.ts';
 import { because, type Reason } from '../history/reasons/reason.ts';
@@ -56,7 +55,7 @@ export function describeRefusals(
   const involved = refusals.filter(
     ({ operation: { index, key, result } }) => cores.has(index) || (result === false && keys.has(key)),
   );
-  return [...groupBy(involved, ({ operation }) => operation.f)].map(([name, [first]]) => {
+  return [...Map.groupBy(involved, ({ operation }) => operation.f)].map(([name, [first]]) => {
     const { operation, isTakenAsFailed } = first as PossibleRefusal;
     const meaning = isTakenAsFailed ? 'info' : 'fail';
     const word = toMarkWord(operation.result, operation.key);

@@ -11,7 +11,6 @@ import { retractSessionGuarantees } from '../checker/files/unnamed-clients.ts';
 import { judge } from '../checker/judge.ts';
 import type { JudgeOptions } from '../checker/judge-options.ts';
 import type { Verdict } from '../checker/verdict.ts';
-import { groupBy } from '../history/lists.ts';
 import { endTimeOf, type Operation } from '../history/operation.ts';
 
 const SPLIT_SESSION_ADVICE =
@@ -35,7 +34,9 @@ export function mergeSessionProcesses(
   const areSplit = new Set(operations.map(({ process }) => process)).size > new Set(operations.map(clientOf)).size;
   if (!areSplit || expect.length === 0 || !expect.every(isWeakConsistency)) return { operations, areSplit };
   const isPerKey = !expect.includes('sequential-across-keys');
-  const sessions = groupBy(operations, (operation) => JSON.stringify([clientOf(operation), isPerKey && operation.key]));
+  const sessions = Map.groupBy(operations, (operation) =>
+    JSON.stringify([clientOf(operation), isPerKey && operation.key]),
+  );
   const renumbered = [...operations];
   let processes = 0;
   for (const session of sessions.values()) {

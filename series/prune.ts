@@ -3,7 +3,6 @@
  * do the last example of each distinct failure, and the trial that nightly runs replay for an open violation.
  */
 
-import { groupBy } from '../history/lists.ts';
 import { isRecord } from '../history/operation.ts';
 import { openNightlyRunLog } from '../history/store/nightly-run-log.ts';
 import type { ResultsDatabase } from '../history/store/results-database.ts';
@@ -96,7 +95,7 @@ function findLastExamples(
     return { id, failure, title: fingerprint.title, isExcerpt: trial.provenance.historyOf !== undefined };
   });
   const last = new Map<string, string>();
-  for (const sameFailure of groupBy(examples, ({ failure }) => failure).values()) {
+  for (const sameFailure of Map.groupBy(examples, ({ failure }) => failure).values()) {
     // An excerpt of a history has no faults and no logs, so it counts only if there is no whole trial.
     const whole = sameFailure.filter(({ isExcerpt }) => !isExcerpt);
     const candidates = whole.length > 0 ? whole : sameFailure;

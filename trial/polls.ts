@@ -4,7 +4,7 @@
  * the last poll that repeated each role, and the answers to one final poll.
  */
 
-import { countLeading, groupBy } from '../history/lists.ts';
+import { countLeading } from '../history/lists.ts';
 import { MS } from '../history/time-units.ts';
 import { isPolledStatus, type NodeEvent } from '../history/trial-records.ts';
 import type { SystemRun, TrialSystem } from '../systems/running-system.ts';
@@ -54,13 +54,13 @@ export class PollRecord {
   }
 
   #selectRepeats(repeats: PollSummary['repeats'], endedAt: number): NodeEvent[] {
-    const changesByNode = groupBy(
+    const changesByNode = Map.groupBy(
       this.#changes.toSorted((a, b) => a.at - b.at),
       ({ node }) => node,
     );
     return repeats.flatMap(({ status, askedAgoNs }) => {
       const changes = changesByNode.get(status.node) ?? [];
-      const timesByChange = groupBy(
+      const timesByChange = Map.groupBy(
         askedAgoNs.map((agoNs) => endedAt - agoNs),
         (askedAt) => changes[countLeading(changes, ({ at }) => at < askedAt) - 1],
       );

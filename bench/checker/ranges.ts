@@ -11,7 +11,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { type FeedEvent, startRevisionOf } from '../../history/declarations/watches.ts';
-import { countLeading, pushToGroup } from '../../history/lists.ts';
+import { countLeading } from '../../history/lists.ts';
 import type { Invocation, Json } from '../../history/operation.ts';
 import { ordealDirectory } from '../../runtime/compiled.ts';
 import { register } from '../../workload/register.ts';
@@ -70,7 +70,7 @@ function createFeed(): (invocation: Invocation) => Json {
     const key = invocation.key as string;
     const range = groupOfKey(key);
     if (invocation.f !== 'watch') {
-      pushToGroup(eventsByRange, range, [++revision, key, invocation.value]);
+      eventsByRange.getOrInsert(range, []).push([++revision, key, invocation.value]);
       return null;
     }
     const events = eventsByRange.get(range) ?? [];

@@ -4,7 +4,6 @@
  * not to be linearizable. In every anomaly, the role `read` is the operation with the impossible answer.
  */
 
-import { pushToGroup } from '../../history/lists.ts';
 import {
   type CheckedCall,
   type ClassifiedAnomaly,
@@ -24,7 +23,7 @@ export function* findTwoHolders({ calls, isOutOfTime }: RejectedPartition): Iter
   // An output is a token for a grant, false for a refusal, and undefined if unknown.
   const releases = new Map<CheckedCall['input']['owner'], CheckedCall[]>();
   for (const call of calls)
-    if (call.input.f === 'release' && call.output !== false) pushToGroup(releases, call.input.owner, call);
+    if (call.input.f === 'release' && call.output !== false) releases.getOrInsert(call.input.owner, []).push(call);
   const mayHandOver = (from: CheckedCall, to: CheckedCall): boolean =>
     startOf(from) <= endOf(to) &&
     (releases.get(from.input.owner) ?? []).some(

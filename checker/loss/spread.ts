@@ -1,7 +1,6 @@
 /** Tells an element that did not reach every node from one that a set or a log has lost. */
 
 import { isPlainRead, isSetWrite, storesValue } from '../../history/declarations/questions.ts';
-import { groupBy } from '../../history/lists.ts';
 import { isFinalRead, type Operation } from '../../history/operation.ts';
 import { toMapKey } from '../explain/detection.ts';
 
@@ -21,7 +20,7 @@ export function findSurvivingAdds(
   const adds = operations.filter((operation) => isSetWrite(operation) && operation.outcome === 'ok');
   const lastAdd = adds.at(-1);
   if (lastAdd === undefined) return [];
-  const readsByReader = groupBy(
+  const readsByReader = Map.groupBy(
     operations.filter((read) => isPlainRead(read) && read.outcome === 'ok'),
     ({ node, process }) => node ?? (isConverging ? process : null),
   );

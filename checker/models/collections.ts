@@ -3,7 +3,7 @@
  * for a state machine of porcupine-ts. history-model.ts describes the fields, and registry.ts lists the models.
  */
 
-import { countLeading, groupBy } from '../../history/lists.ts';
+import { countLeading } from '../../history/lists.ts';
 import type { Json, Operation } from '../../history/operation.ts';
 import {
   namesWithRole,
@@ -235,9 +235,9 @@ const unorderedQueue: Model<Multiset, QueueInput, Value> = {
       JSON.stringify(input.f === 'put' ? input.value : output) ?? 'unknown';
     const jointElements = new Set<string>();
     if (emptyResults.length > 0)
-      for (const [element, calls] of groupBy(operations, elementOf))
+      for (const [element, calls] of Map.groupBy(operations, elementOf))
         if (overlapsEmptyResult(calls)) jointElements.add(element);
-    const parts = groupBy(operations, (operation) =>
+    const parts = Map.groupBy(operations, (operation) =>
       jointElements.has(elementOf(operation)) ? '' : elementOf(operation),
     );
     return Array.from(parts, ([key, part]) => ({ key, operations: part }));

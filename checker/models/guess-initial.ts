@@ -8,7 +8,6 @@ import { splitIntoKeyReads } from '../../history/declarations/key-reads.ts';
 import { listReads } from '../../history/declarations/keys-and-values.ts';
 import { isSetWrite } from '../../history/declarations/questions.ts';
 import { isWatch } from '../../history/declarations/watches.ts';
-import { pushToGroup } from '../../history/lists.ts';
 import type { Json, Operation } from '../../history/operation.ts';
 import { PUT_IF_VERSION } from '../../history/operation-names.ts';
 import { sameJson } from '../../history/same-json.ts';
@@ -201,10 +200,10 @@ function collectAccessesByKey(
     const { f, outcome, value, result } = operation;
     const addRead = (key: string | null, item: Json): void => {
       if (outcome === 'ok' && !(f === 'txn' && isRepeatedRead(accesses.get(key)?.at(-1), operation, item)))
-        pushToGroup(accesses, key, { operation, found: item });
+        accesses.getOrInsert(key, []).push({ operation, found: item });
     };
-    const addWrite = (key: string | null, item: Json | typeof ANY_VALUE): void =>
-      pushToGroup(accesses, key, { operation, put: item });
+    const addWrite = (key: string | null, item: Json | typeof ANY_VALUE) =>
+      accesses.getOrInsert(key, []).push({ operation, put: item });
     const role = isSetWrite(operation) ? 'puts' : (model.functions?.[f] ?? operationTraitsOf(operation).role);
     const { key } = operation;
     if (f === 'txn') {
@@ -223,8 +222,7 @@ function collectAccessesByKey(
     } else if (model.traits.holds === 'set' && role === 'reads' && outcome === 'ok') {
       // Every read repeats the whole set, so keep only the new elements. Nil stands for the read itself, which may be
       // empty.
-      const seen = seenElements.get(key) ?? new Set();
-      seenElements.set(key, seen);
+      const seen = seenElements.getOrInsertComputed(key, () => new Set());
       for (const item of [null, result].flat()) {
         if (!seen.has(toMapKey(item))) addRead(key, item);
         seen.add(toMapKey(item));

@@ -5,7 +5,6 @@
  */
 
 import { encodeBigInt, stringifyExactly } from '../../history/large-integers.ts';
-import { groupBy } from '../../history/lists.ts';
 import type { Json, Operation } from '../../history/operation.ts';
 import { type OperationRoles, returnsFoundValue } from '../../history/operation-names.ts';
 import type { Reason } from '../../history/reasons/reason.ts';
@@ -175,7 +174,7 @@ export function partitionByKey<S, I, O>(
     const first = operations[0] && objectOf(operations[0].input);
     // Most long histories have one key, and need no second list.
     const hasOneKey = first !== undefined && operations.every(({ input }) => objectOf(input) === first);
-    const groups = hasOneKey ? [[first, operations] as const] : groupBy(operations, ({ input }) => objectOf(input));
+    const groups = hasOneKey ? [[first, operations] as const] : Map.groupBy(operations, ({ input }) => objectOf(input));
     const keys = Array.from(groups, ([key, keyOperations]) => ({ key: keyTag(key), operations: keyOperations }));
     if (model.partition === undefined) return keys;
     const parts: Partition<I, O>[] = [];

@@ -3,7 +3,6 @@
  * followed by the entry that translates recorded operations for it (see history-model.ts).
  */
 
-import { pushToGroup } from '../../history/lists.ts';
 import type { Json } from '../../history/operation.ts';
 import { IDS, LOCK } from '../../history/operation-names.ts';
 import { classifyIdCore, classifyLockCore, findTokensNotHigher, findTwoHolders } from '../explain/locks.ts';
@@ -100,11 +99,7 @@ const uniqueIds: Model<boolean, unknown, Json> = {
   step: (isTaken, _, output) => (output === undefined ? isTaken : isTaken ? undefined : true),
   key: String,
   partition(operations) {
-    const parts = new Map<string, (typeof operations)[number][]>();
-    for (const operation of operations) {
-      const id = JSON.stringify(operation.output) ?? 'unknown';
-      pushToGroup(parts, id, operation);
-    }
+    const parts = Map.groupBy(operations, ({ output }) => JSON.stringify(output) ?? 'unknown');
     return Array.from(parts, ([key, part]) => ({ key, operations: part }));
   },
   describe: (_, output) => (output === undefined ? 'generate → ?' : `generate → ${JSON.stringify(output)}`),

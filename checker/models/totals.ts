@@ -5,7 +5,6 @@
  * gives.
  */
 
-import { groupBy } from '../../history/lists.ts';
 import { endTimeOf, type Json, type Operation } from '../../history/operation.ts';
 import { reasonsOf } from '../../history/reasons/reason.ts';
 import { addExact } from '../porcupine-ts/src/counters/amounts.ts';
@@ -39,7 +38,7 @@ export function guessIncrementResults(
   if (first === undefined) return 'none';
   const isConstant = answered.every(({ result }) => result === first.result);
   if (isConstant || answered.every(({ value, result }) => value === result)) return 'other numbers';
-  const counters = [...groupBy(operations, ({ key }) => key).values()];
+  const counters = [...Map.groupBy(operations, ({ key }) => key).values()];
   const scoreOf = (totals: IncrementResultKind): number =>
     counters.reduce((sum, keyOperations) => sum + scoreChain(keyOperations, totals), 0);
   const newScore = scoreOf('new');

@@ -4,7 +4,6 @@
  * heuristic: decide.ts looks for a real contradiction around these suspects, which may lie far apart in time.
  */
 
-import { groupBy } from '../../history/lists.ts';
 import { type EncodedHistory, isRequired, NO_VALUE, type OrderStep } from './steps.ts';
 
 /** How many of the first remaining steps are tried as the start of a cycle. */
@@ -30,8 +29,8 @@ export function findSuspects(
   const done = new Set(order);
   const lastWrites = new Map(order.filter(({ writes }) => writes !== NO_VALUE).map((step) => [step.key, step]));
   const remaining = steps.filter((step) => !done.has(step));
-  const readers = groupBy(remaining.filter(isRequired), ({ reads }) => reads);
-  const writers = groupBy(remaining, ({ writes }) => writes);
+  const readers = Map.groupBy(remaining.filter(isRequired), ({ reads }) => reads);
+  const writers = Map.groupBy(remaining, ({ writes }) => writes);
 
   const currentValueOf = (key: number): number => lastWrites.get(key)?.writes ?? initial[key]!;
   const readWithoutWriter = remaining.find(

@@ -4,7 +4,6 @@
  * what each client in it did.
  */
 
-import { groupBy } from '../../history/lists.ts';
 import { mentionProcess } from '../../history/notation.ts';
 import type { Json, Operation } from '../../history/operation.ts';
 import type { WeakConsistency } from '../expectations.ts';
@@ -44,7 +43,7 @@ export function explainViolation(
   const hasLegalOrder =
     core.size > SMALL_CORE_MAX ? null : hasOrderByEnumeration(buildSteps(consistency, registers, core), registers);
   if (hasLegalOrder === true) return `whether ${consistency} holds; two searches disagree, which is a bug in Ordeal`;
-  const writersByValue = groupBy(registers.all, ({ writes }) => writes);
+  const writersByValue = Map.groupBy(registers.all, ({ writes }) => writes);
   const writersFor = ({ reads }: EncodedOperation): EncodedOperation[] =>
     reads === NO_VALUE ? [] : (writersByValue.get(reads) ?? []);
   const shownWriters = [...core].map(writersFor).filter(({ length }) => length <= WRITERS_MAX);
@@ -76,7 +75,7 @@ function explainByClient(
   spansKeys: boolean,
   hasAmbiguousRead: boolean,
 ): Finding {
-  const sessions = [...groupBy(operations, ({ process }) => process)];
+  const sessions = [...Map.groupBy(operations, ({ process }) => process)];
   const describeSession = ([process, sessionOperations]: (typeof sessions)[number], isFirst: boolean): string =>
     `${mentionProcess(process, isFirst)} ${sessionOperations.map((operation) => describeAccess(operation, spansKeys)).join(', then ')}`;
   const rule = `${RULE_TEXTS[consistency]}${hasAmbiguousRead ? ', whichever write of its value each read saw' : ''}`;

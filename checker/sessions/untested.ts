@@ -3,7 +3,7 @@
  * after an operation that limits what it may find, such as its own write under read-your-writes.
  */
 
-import { groupBy, groupByKey } from '../../history/lists.ts';
+import { groupByKey } from '../../history/lists.ts';
 import type { Operation } from '../../history/operation.ts';
 import { isRead } from '../../history/operation-names.ts';
 import type { WeakConsistency } from '../expectations.ts';
@@ -54,7 +54,7 @@ function findLinkedKeys(operations: readonly Operation[]): Set<string | null> {
   const possiblyEffective = operations.filter(
     (operation) => !hadNoEffect(operation) && (operation.outcome === 'ok' || !isRead(operation.f)),
   );
-  const sessions = [...groupBy(possiblyEffective, ({ process }) => process).values()];
+  const sessions = [...Map.groupBy(possiblyEffective, ({ process }) => process).values()];
   const written = new Set(possiblyEffective.filter(({ f }) => !isRead(f)).map(({ key }) => key));
   const multiKeyOperations = sessions.filter((session) => session.some(({ key }) => key !== session[0]?.key)).flat();
   const isLinked = ([key, keyOperations]: [string | null, Operation[]]): boolean =>

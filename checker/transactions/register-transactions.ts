@@ -4,7 +4,6 @@
  * history for explain/transactions.ts, which looks for a known pattern in the core.
  */
 
-import { pushToGroup } from '../../history/lists.ts';
 import { isRecord, type Json, type Operation } from '../../history/operation.ts';
 import { stepsOf } from '../explain/describe-isolation.ts';
 import type { CheckedCall, RejectedPartition } from '../explain/detection.ts';
@@ -77,7 +76,7 @@ const addUniqueWriters = (core: readonly number[], operations: readonly Operatio
     for (const step of stepsOf(operation))
       if (!isRead(step) && operation.outcome !== 'fail') {
         const versionId = versionIdOf(operation, step);
-        pushToGroup(writers, versionId, operation.index);
+        writers.getOrInsert(versionId, []).push(operation.index);
       }
   const versionsRead = core.flatMap((index) => {
     const operation = operations[index];

@@ -3,7 +3,6 @@
  * seed. It has a `main` part, and may have a second part on real processes after a simulated one.
  */
 
-import { groupBy } from '../../history/lists.ts';
 import { stablePartsOf } from '../../history/reasons/failure-id.ts';
 import { INDEPENDENT_NODES, NO_PEER_CONNECTED } from '../../history/reasons/peers.ts';
 import { appendTestedSystem, describeTestedSystem } from '../../reports/tested-system.ts';
@@ -287,7 +286,7 @@ function describeFind(find: TrialSummary, result: HuntResult, flags: HuntFlags):
 
 /** Lists the broken and undecided trials, with one example for each cause. */
 function listBrokenOrUnknown({ brokenOrUnknown, kept: [stored] }: HuntResult, flags: HuntFlags): Result[] {
-  const causes = groupBy(
+  const causes = Map.groupBy(
     brokenOrUnknown,
     ({ outcome, reasons: [reason] }) => `${outcome} ${reason && stablePartsOf(reason)}`,
   );

@@ -6,7 +6,6 @@
  * So is each further restart that Ordeal made.
  */
 
-import { groupBy } from '../../history/lists.ts';
 import { didDisksHang } from '../../history/reasons/legacy-sentences.ts';
 import { cutsLink, type Strike, strikesOf } from '../../history/strikes.ts';
 import type { FaultRecord, NodeEvent } from '../../history/trial-records.ts';
@@ -56,7 +55,7 @@ export const toPeriod = (fault: FaultRecord): FaultPeriod => ({ ...fault, traits
 /** In order of their start. They need no verdict, so an unfinished trial has them too. */
 export function findFaultPeriods({ faults, nodeEvents, trial }: RecordedTrial): FaultPeriod[] {
   const changes = nodeEvents.filter(({ kind }) => kind !== 'status' && kind !== 'clock');
-  const events = groupBy(
+  const events = Map.groupBy(
     changes.toSorted((a, b) => a.at - b.at),
     ({ node }) => node,
   );

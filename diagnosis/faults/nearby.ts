@@ -1,6 +1,5 @@
 /** Finds the faults that were active at a given time. */
 
-import { groupBy } from '../../history/lists.ts';
 import type { FaultRecord } from '../../history/trial-records.ts';
 import type { FaultPeriod } from './periods.ts';
 
@@ -21,7 +20,7 @@ export function findFaultsDuring<Fault extends FaultRecord>(
 
 /** Groups the periods of one kill, whose nodes come back at different times. */
 export function groupPeriodsByFault(periods: readonly FaultPeriod[]): FaultPeriod[][] {
-  return [...groupBy(periods, ({ index, kind }) => `${index} ${kind}`).values()].flatMap((group) =>
+  return [...Map.groupBy(periods, ({ index, kind }) => `${index} ${kind}`).values()].flatMap((group) =>
     group[0]?.traits.messages === 'blocked' ? group.map((period) => [period]) : [group],
   );
 }

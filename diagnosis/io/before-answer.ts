@@ -1,7 +1,7 @@
 /** Works backwards from a wrong answer: what its node last received from other nodes, did and logged. */
 
 import type { IoEvent, IoRecord } from '../../history/io-events.ts';
-import { groupBy, keepFirstByKey } from '../../history/lists.ts';
+import { keepFirstByKey } from '../../history/lists.ts';
 import type { LogLine } from '../../history/trial-records.ts';
 import { locateAnswer } from './calls.ts';
 import type { EventFocus } from './event-focus.ts';
@@ -74,11 +74,11 @@ function refineTime({ events }: IoRecord, { node, at, after }: PlacedLine): numb
 /** All lines of a program's step have the time at which it began. An event's `output` tells their true places. */
 function placeLatestLines({ events }: IoRecord, node: string, lines: readonly LogLine[]): PlacedLine[] {
   const own = events.filter((event) => event.node === node);
-  const outputs = groupBy(
+  const outputs = Map.groupBy(
     own.flatMap(({ output }) => output ?? []),
     ({ at }) => at,
   );
-  return [...groupBy(lines, ({ at }) => at)]
+  return [...Map.groupBy(lines, ({ at }) => at)]
     .slice(-SEARCHED_STEPS_MAX)
     .flatMap(([at, simultaneous]) => {
       const next = own.find((event) => event.at > at)?.number ?? Infinity;

@@ -4,7 +4,7 @@
  */
 
 import { CLIENT_NODE, CLOCK_SLACK_NS, type IoEvent, type WriteEvent } from '../../history/io-events.ts';
-import { groupBy, keepFirstByKey } from '../../history/lists.ts';
+import { keepFirstByKey } from '../../history/lists.ts';
 import { endTimeOf } from '../../history/operation.ts';
 import { LANES_MAX } from '../focus.ts';
 import { findEventsBeforeAnswer } from './before-answer.ts';
@@ -147,7 +147,7 @@ function findSyncsAround({ events, until }: EventFocus, write: WriteEvent) {
 /** Each node's first and last kill. A node with several programs has an event for each, of which one is enough. */
 function findKills({ events, until }: EventFocus, since: number): IoEvent[] {
   const kills = events.filter(({ kind, at }) => kind === 'kill' && at >= since && at <= until);
-  return [...groupBy(kills, ({ node }) => node).values()].flatMap((own) => {
+  return [...Map.groupBy(kills, ({ node }) => node).values()].flatMap((own) => {
     const distinct = own.filter(({ at }, i) => at - (own[i - 1]?.at ?? -Infinity) > CLOCK_SLACK_NS);
     return [...distinct.slice(0, 1), ...distinct.slice(-1)];
   });
@@ -192,7 +192,7 @@ function findLastEvents({ events, suspects, until }: EventFocus): IoEvent[] {
 function findExchangesAfterHeals({ sends, receives, faults, until }: EventFocus, since: number): IoEvent[] {
   const receivedAt = (send: IoEvent): number => receives.get(send)?.at ?? Infinity;
   const delivered = sends.filter((send) => !involvesClient(send) && receivedAt(send) <= until);
-  const links = [...groupBy(delivered, (send) => nodesOf(send).sort().join(' ')).values()];
+  const links = [...Map.groupBy(delivered, (send) => nodesOf(send).sort().join(' ')).values()];
   // A write is most likely lost at the first heal after it. Without a write, the latest heal matters most.
   return (since > 0 ? faults : faults.toReversed()).flatMap(({ startedAt, endedAt }) => {
     if (endedAt === null || endedAt < since) return [];

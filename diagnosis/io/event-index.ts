@@ -1,7 +1,7 @@
 /** Pairs each send of an I/O record with the receive that read it, so that the diagram can draw both as one arrow. */
 
 import { CLIENT_NODE, type IoEvent, type IoRecord, isFileCall, type TransferEvent } from '../../history/io-events.ts';
-import { countLeading, groupBy } from '../../history/lists.ts';
+import { countLeading } from '../../history/lists.ts';
 
 export interface EventIndex {
   /** The events that can have a row, in order. Receives, file calls and what a node sends to itself are left out. */
@@ -34,7 +34,7 @@ export function indexEvents(record: IoRecord): EventIndex {
     (event) => event.kind !== 'receive' && !isFileCall(event) && !(isSend(event) && event.peer === event.node),
   );
   const sends = events.filter(isSend);
-  const streams = groupBy(
+  const streams = Map.groupBy(
     record.events.filter((event): event is TransferEvent => event.kind === 'receive'),
     ({ connection, node }) => `${connection} ${node}`,
   );

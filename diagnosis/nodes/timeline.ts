@@ -4,7 +4,6 @@
  * agree; any other time is a gap.
  */
 
-import { groupBy } from '../../history/lists.ts';
 import type { Operation } from '../../history/operation.ts';
 import { isPolledStatus, type NodeEvent } from '../../history/trial-records.ts';
 
@@ -61,7 +60,7 @@ interface StateAfterEvent {
 }
 
 function listStatesByNode(events: readonly NodeEvent[]): [string, StateAfterEvent[]][] {
-  const byNode = groupBy(events, (event) => event.node);
+  const byNode = Map.groupBy(events, (event) => event.node);
   // A store without elections reports term 0 throughout.
   const hasTerms = events.some(({ term }) => (term ?? 0) > 0);
   return [...byNode.keys()].sort().map((node) => {

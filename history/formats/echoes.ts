@@ -4,7 +4,6 @@
  * if they repeat the argument in all its successful calls, in all files of the run.
  */
 
-import { pushToGroup } from '../lists.ts';
 import type { Json, MutableOperation } from '../operation.ts';
 import { sameJson } from '../same-json.ts';
 
@@ -18,7 +17,7 @@ export class Echoes {
     const { f } = operation;
     if (this.#answering.has(f)) return true;
     if (sameJson(value, operation.value)) {
-      if (value !== null) pushToGroup(this.#calls, f, operation);
+      if (value !== null) this.#calls.getOrInsert(f, []).push(operation);
       return false;
     }
     this.takeAsAnswers(f);
@@ -48,7 +47,8 @@ export class Echoes {
   static join(files: readonly Echoes[], copyOf: (operation: MutableOperation) => MutableOperation): Echoes {
     const joined = new Echoes();
     for (const file of files)
-      for (const [f, calls] of file.#calls) for (const call of calls) pushToGroup(joined.#calls, f, copyOf(call));
+      for (const [f, calls] of file.#calls)
+        for (const call of calls) joined.#calls.getOrInsert(f, []).push(copyOf(call));
     for (const file of files) for (const f of file.#answering) joined.takeAsAnswers(f);
     return joined;
   }

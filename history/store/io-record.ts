@@ -6,7 +6,6 @@
 import { gunzipSync, gzipSync } from 'node:zlib';
 import type { z } from 'zod';
 import type { IoEvent, IoRecord } from '../io-events.ts';
-import { groupBy } from '../lists.ts';
 import type { ioListingSchema } from '../schemas/io-events.ts';
 
 /** Both columns are compressed with gzip. */
@@ -26,7 +25,7 @@ export const unpackColumn = (column: Buffer): Buffer => gunzipSync(column, { max
 export function packIoRecord({ events, nativeStacks, total, fileCallCount }: IoRecord): IoRecordRow {
   // Each node, and each start of it, has its own copies of the same stacks.
   const copies = [
-    ...groupBy([...new Set(events.flatMap(({ stack }) => (stack === undefined ? [] : [stack])))], (stack) =>
+    ...Map.groupBy([...new Set(events.flatMap(({ stack }) => (stack === undefined ? [] : [stack])))], (stack) =>
       JSON.stringify(stack),
     ).values(),
   ];

@@ -6,7 +6,6 @@
  * stands still until a fault has struck, and during each wait for service. Faults with the same time begin together.
  */
 
-import { groupBy } from '../../history/lists.ts';
 import { MS } from '../../history/time-units.ts';
 import type { Clock, Moment, NodeId } from '../../world/world.ts';
 import type { LastWriteTimes } from './failover.ts';
@@ -76,7 +75,7 @@ export class RoundPlayer {
   /** Returns a function that stops the schedule. */
   play(): () => void {
     const { moments } = this.#controls;
-    const steps = [...groupBy(listEvents(this.#schedule), (event) => event.at)];
+    const steps = [...Map.groupBy(listEvents(this.#schedule), (event) => event.at)];
     let waits = this.#playSteps(steps);
     let cancel: (() => void) | undefined;
     const resume = (): void => {

@@ -4,7 +4,6 @@
  * faults pile up, and a real store, which needs seconds to recover, would hardly serve at all.
  */
 
-import { groupBy } from '../../history/lists.ts';
 import { MS } from '../../history/time-units.ts';
 import { chance, draws } from '../../runtime/draw.ts';
 import { type ScheduledFault, SERVICE_WAIT_MAX_NS } from './schedule.ts';
@@ -33,7 +32,7 @@ export function arrangeInTurns(
   failoverFaults: readonly ScheduledFault[],
   { seed, windowNs, extraNs, hasPairs, lengthMinNs = LENGTH_MIN_NS }: TurnOptions,
 ): ScheduledFault[] | null {
-  const kinds = [...groupBy(drawn, ({ kind }) => kind).values()];
+  const kinds = [...Map.groupBy(drawn, ({ kind }) => kind).values()];
   // Round-robin: the first fault of every kind, then the second of every kind, and so on.
   const queue = kinds
     .flatMap((faults) => faults.map((fault, round) => ({ fault, round })))

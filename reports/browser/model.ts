@@ -6,7 +6,7 @@
 import type { FaultPeriod } from '../../diagnosis/faults/periods.ts';
 import { findConcurrentLeaders, type LeaderOverlap } from '../../diagnosis/nodes/concurrent-leaders.ts';
 import { buildNodeSpans, type NodeSpan } from '../../diagnosis/nodes/timeline.ts';
-import { countLeading, groupBy } from '../../history/lists.ts';
+import { countLeading } from '../../history/lists.ts';
 import type { Operation } from '../../history/operation.ts';
 import type { MessageRecord, NodeEvent } from '../../history/trial-records.ts';
 import { chooseTimeScale, refineToDistinguish, type TimeScale } from '../times.ts';
@@ -96,7 +96,7 @@ export function buildTimelineModel(page: PageData): TimelineModel {
     if (operation.key !== null) keyCounts.set(operation.key, (keyCounts.get(operation.key) ?? 0) + 1);
   }
   end = Math.max(end, 1);
-  const events = groupBy(
+  const events = Map.groupBy(
     [...page.nodeEvents].sort((a, b) => a.at - b.at),
     (event) => event.node,
   );

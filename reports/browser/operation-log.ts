@@ -1,6 +1,5 @@
 /** Shows the few log lines that belong to a selected operation, or to a node at some time. */
 
-import { groupBy } from '../../history/lists.ts';
 import { endTimeOf, type Operation } from '../../history/operation.ts';
 import type { LogLine } from '../../history/trial-records.ts';
 import { listNamedKeys } from '../log/entries.ts';
@@ -37,7 +36,7 @@ export function createNodeLog({ logs, trial }: PageData, { node, from, to, keys 
   const nearest = findNearestLines(nearby, to, NEAREST_ROWS_MAX, ({ text }) => !namesKey(text));
   const nodeLines = nearby.filter((line) => line.node === node && !namesKey(line.text) && !nearest.includes(line));
   const frequency = (lines: SimilarLines): number => countSimilarLines(logs, firstOf(lines));
-  const rarestFirst = [...groupBy(nodeLines, templateOf).values()].sort(
+  const rarestFirst = [...Map.groupBy(nodeLines, templateOf).values()].sort(
     (a, b) => frequency(a) - frequency(b) || distance(firstOf(a)) - distance(firstOf(b)),
   );
   const singleLines = [...keyLines.slice(0, KEY_ROWS_MAX), ...nearest];

@@ -3,7 +3,7 @@
  * too late, so no node is preferred. The report and its script both use this.
  */
 
-import { groupBy, keepLowestRanked } from '../../history/lists.ts';
+import { keepLowestRanked } from '../../history/lists.ts';
 import type { LogLine } from '../../history/trial-records.ts';
 import { templateOf } from './repeats.ts';
 
@@ -23,7 +23,7 @@ export function findNearestLines(
   const distance = (line: LogLine): number => Math.max(at - line.at, LATER_WEIGHT * (line.at - at));
   const nearby = logs.filter((line) => Math.abs(line.at - at) <= AROUND_NS && isWanted(line));
   const candidates = new Set(
-    [...groupBy(nearby, templateOf).values()]
+    [...Map.groupBy(nearby, templateOf).values()]
       .filter((lines) => lines.length <= REPEATS_MAX * new Set(lines.map(({ node }) => node)).size)
       .flatMap((lines) => keepLowestRanked(lines, 1, distance)),
   );

@@ -1,6 +1,5 @@
 /** States a nightly run's verdict. It counts distinct failures, however many items or replays showed each. */
 
-import { groupBy } from '../../history/lists.ts';
 import { isCarried, type NightlyItem, type NightlyRun } from '../../history/store/nightly-run.ts';
 import type { TrialOutcome } from '../../history/trial-records.ts';
 import { joinWithAnd, pluralize } from '../../runtime/text.ts';
@@ -32,7 +31,7 @@ export function describeNightlyRun(run: NightlyRun): string {
 function describeResult(run: NightlyRun): string {
   const { items } = run;
   if (items.length === 0) return 'there was nothing to run';
-  const groups = [...groupBy(selectCountedItems(items), (item) => item.fingerprint?.id ?? item.id).values()];
+  const groups = [...Map.groupBy(selectCountedItems(items), (item) => item.fingerprint?.id ?? item.id).values()];
   const select = (wanted: TrialOutcome) =>
     groups.filter((group) => group.some((item) => item.outcome === wanted && !item.isExpected && !isCarried(item)));
   const carried = groups.filter((group) => group.every((item) => isCarried(item) && !item.isExpected));

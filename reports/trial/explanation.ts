@@ -9,7 +9,6 @@ import { diagnose, diagnoseAnomaly } from '../../diagnosis/diagnose.ts';
 import { findSplitBrain } from '../../diagnosis/nodes/minority-leaders.ts';
 import type { StaleAnswer } from '../../diagnosis/stale-answer.ts';
 import { findMissedAcknowledgedWrite, isWrongAnswer } from '../../diagnosis/stale-answer.ts';
-import { groupBy } from '../../history/lists.ts';
 import { formatCount, truncate } from '../../runtime/text.ts';
 import { type Content, html, type Markup } from '../escape.ts';
 import { renderCollapsed, renderFoldedSection, renderList, renderParagraph, renderSection } from '../parts.ts';
@@ -112,7 +111,7 @@ const describeConfirmation = ({ confirmedBy }: Anomaly): string | null =>
 /** Groups by title all anomalies except the one at the top of the report. */
 function groupOtherAnomalies(data: TrialData): (readonly [string, readonly Anomaly[]])[] {
   const others = diagnose(data).anomalies.slice(data.trial.outcome === 'violation' ? 1 : 0);
-  return [...groupBy(others, (anomaly) => anomalyTitleOf(data, anomaly))];
+  return [...Map.groupBy(others, (anomaly) => anomalyTitleOf(data, anomaly))];
 }
 
 function renderOtherAnomaliesLink(data: TrialData): Markup | null {

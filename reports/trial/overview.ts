@@ -3,7 +3,6 @@
 import { diagnose } from '../../diagnosis/diagnose.ts';
 import { showsNoEffect } from '../../diagnosis/faults/nearby.ts';
 import { type FaultPeriod, isStall } from '../../diagnosis/faults/periods.ts';
-import { groupBy } from '../../history/lists.ts';
 import { pluralize } from '../../runtime/text.ts';
 import type { Markup } from '../escape.ts';
 import { mergeFaultLabels } from '../fault-labels.ts';
@@ -32,7 +31,7 @@ export function renderOverview(data: TrialData, series: ChartSeries): Markup | n
   if (!hasRates(data)) return null;
   const { spans } = diagnose(data);
   const periods = diagnose(data).periods.slice(0, FAULTS_MAX);
-  const faults = [...groupBy(periods, ({ kind }) => kind)].map(([name, ofKind]) => ({
+  const faults = [...Map.groupBy(periods, ({ kind }) => kind)].map(([name, ofKind]) => ({
     name,
     blocks: mergeFaultLabels(ofKind).map((period) => toBlock(data, period)),
   }));

@@ -9,7 +9,6 @@ import { SUBCOMMANDS } from '../../cli/commands.ts';
 import { DeprecatedOption } from '../../cli/flags/deprecated.ts';
 import { MAELSTROM_OPTIONS_HEADING } from '../../cli/maelstrom.ts';
 import { buildProgram, listCommands } from '../../cli/main.ts';
-import { groupBy } from '../../history/lists.ts';
 
 export interface CommandFlag {
   /** Such as "corpus run". */
@@ -50,7 +49,7 @@ function formatSection([name, command]: NamedCommand, commands: readonly NamedCo
     commands.find(([, other]) =>
       listVisibleOptions(other).some((known) => formatRow(known).join() === formatRow(option).join()),
     )?.[0] ?? name;
-  const optionsByCommand = groupBy(listVisibleOptions(command), findFirstCommand);
+  const optionsByCommand = Map.groupBy(listVisibleOptions(command), findFirstCommand);
   const rows = [
     ...help
       .visibleArguments(command)

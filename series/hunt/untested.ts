@@ -4,7 +4,6 @@
  */
 
 import { textsOf } from '../../history/gaps/gap.ts';
-import { groupBy } from '../../history/lists.ts';
 import { crashesOnly, dropsUnsynced, freezesNodes, stopsCleanly } from '../../nemesis/lookup.ts';
 import { listSharedGaps } from '../../reports/shared-gaps.ts';
 import { escapeToOneLine } from '../../runtime/escape-invisible.ts';
@@ -91,7 +90,7 @@ function withRoles(faults: readonly string[], system: TrialSystem): string[] {
 
 /** One sentence for each reason: "left out kill, pause: …". */
 export function describeLeftOut(leftOut: Omissions['leftOut']): string[] {
-  const groups = groupBy(Object.keys(leftOut), (name) => leftOut[name]);
+  const groups = Map.groupBy(Object.keys(leftOut), (name) => leftOut[name]);
   return [...groups].map(([why, names]) => escapeToOneLine(`left out ${names.join(', ')}: ${why}`));
 }
 

@@ -4,7 +4,6 @@
  * on these settings.
  */
 
-import { groupBy } from '../../history/lists.ts';
 import { draws, shuffle } from '../../runtime/draw.ts';
 import { DEFAULT_SYSTEM } from '../../systems/registry.ts';
 import type { Config, Matrix } from '../../trial/project/config.ts';
@@ -58,7 +57,7 @@ function groupBySettings(config: Config): ReadonlyMap<string, Matrix[]> {
     matrix.workloads !== undefined &&
     isBuiltIn(resolveEntry(config, matrix).target) &&
     withoutWorkloads.includes(hashSettings({ ...matrix, workloads: undefined }));
-  return groupBy(
+  return Map.groupBy(
     matrices.filter((matrix) => !isCovered(matrix)),
     hashSettings,
   );

@@ -3,7 +3,6 @@
  * run. budget.ts has the whole order of work. All seeds derive from `day`, the date as YYYYMMDD.
  */
 
-import { groupBy } from '../../history/lists.ts';
 import { NIGHTLY_ITEMS_MAX } from '../../history/store/nightly-run.ts';
 import { blocksLinks, crashesOnly } from '../../nemesis/lookup.ts';
 import { below, draws, shuffle } from '../../runtime/draw.ts';
@@ -85,7 +84,7 @@ const listHarshFaults = ({ spec: { faults = [] } }: MatrixCell): string[] =>
 function rankCells(cells: readonly MatrixCell[], day: number): RankedCell[] {
   const shuffled = shuffle(draws(day, 'nightly.order'), 0, cells);
   const covered = new Set<string>();
-  const ranked = [...groupBy(shuffled, ({ matrix, spec }) => `${matrix.name} ${spec.faults}`).values()]
+  const ranked = [...Map.groupBy(shuffled, ({ matrix, spec }) => `${matrix.name} ${spec.faults}`).values()]
     .flatMap((group) => group.map((cell, turn) => ({ cell, turn, harsh: listHarshFaults(cell) })))
     .sort(
       (a, b) => a.turn - b.turn || b.harsh.length - a.harsh.length || Number(isReal(b.cell)) - Number(isReal(a.cell)),

@@ -14,7 +14,6 @@ import {
 } from '../../history/declarations/keys-and-values.ts';
 import { isDelete, isTransaction, stepNameOf } from '../../history/declarations/questions.ts';
 import { canonicalJson } from '../../history/formats/syntax/map-keys.ts';
-import { groupBy } from '../../history/lists.ts';
 import { isAfter, type Operation, requestedStepsOf } from '../../history/operation.ts';
 
 /** A delete writes null. */
@@ -40,7 +39,7 @@ export function addSourcesToCore(
   const readers = [...kept].filter(answersWithKeys);
   if (readers.length === 0) return [...kept];
   const changes = operations.flatMap((operation) => listChanges(operation).map((change) => ({ operation, change })));
-  const byChange = groupBy(changes, ({ change }) => canonicalJson(change));
+  const byChange = Map.groupBy(changes, ({ change }) => canonicalJson(change));
   const keepSources = (reader: Operation, read: KeyValue): void => {
     const possible = (byChange.get(canonicalJson(read)) ?? [])
       .map(({ operation }) => operation)

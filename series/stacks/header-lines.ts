@@ -6,7 +6,6 @@
 import { execFile } from 'node:child_process';
 import { promisify } from 'node:util';
 import { isOwnFunctionInSystemHeader } from '../../diagnosis/io/own-frames.ts';
-import { groupBy } from '../../history/lists.ts';
 import { findTextOffset } from './elf-symbols.ts';
 import type { GdbFrame } from './gdb.ts';
 
@@ -36,7 +35,7 @@ export async function correctHeaderLines(
     ),
   );
   const corrections = new Map<MappedFrame, Place>();
-  for (const [binary, group] of groupBy(suspects, ({ frame }) => frame.binary)) {
+  for (const [binary, group] of Map.groupBy(suspects, ({ frame }) => frame.binary)) {
     const offsets = group.map(({ frame }) => frame.offset);
     const places = await lookUpLines(binary, offsets, signal).catch(() => []);
     for (const [index, { frame, isInlined }] of group.entries()) {

@@ -136,7 +136,7 @@ export function mountRoutes(router: Router, routes: readonly AnyRoute[]): void {
   for (const { method, path, handler } of routes) {
     const expressPath = path.replace(/\{(\w+)\}/g, ':$1');
     router[method](expressPath, handler);
-    methods.set(expressPath, [...(methods.get(expressPath) ?? []), method.toUpperCase()]);
+    methods.getOrInsert(expressPath, []).push(method.toUpperCase());
   }
   for (const [expressPath, allowed] of methods)
     router.all(expressPath, (_request, response) => {

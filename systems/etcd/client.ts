@@ -147,8 +147,7 @@ const SKIP_REFUSED_MS = 50;
 /** Tries the client's own node first, and moves on to the next whenever the connection is refused. */
 async function requestAnyMember<Answer>(node: ClientNode, path: string, request: object): Promise<Answer> {
   const { id, url, nodes, urls, options, turnsTo: reportContactedNode } = node;
-  const refusedAt = refusalsByTrial.get(options) ?? new Map<string, number>();
-  refusalsByTrial.set(options, refusedAt);
+  const refusedAt = refusalsByTrial.getOrInsertComputed(options, () => new Map());
   const others = urls
     .map((other, index) => ({ url: other, id: nodes[index] as string }))
     .filter((other) => other.id !== id);

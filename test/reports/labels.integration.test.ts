@@ -1,6 +1,5 @@
 import { describe, expect, onTestFinished, test } from 'vitest';
 import type { IoEvent } from '../../history/io-events.ts';
-import { groupBy } from '../../history/lists.ts';
 import type { TrialData } from '../../reports/trial/trial-data.ts';
 import { lacks } from '../needs.ts';
 import { invariant, lostWrite, passing, splitBrain, staleRead, withVerdict } from './fixtures.ts';
@@ -74,7 +73,7 @@ describe.skipIf(lacks('chromium'))('the labels of a report', () => {
       // A canvas learns of its size in one frame, and is drawn by the next.
       await page.evaluate(`${NEXT_FRAME}.then(() => ${NEXT_FRAME})`);
       const labels = await listLabels(page);
-      const pictures = groupBy(labels, ({ picture }) => picture);
+      const pictures = Map.groupBy(labels, ({ picture }) => picture);
       const withFirstNode = [...pictures.values()].filter((ofPicture) =>
         ofPicture
           .map(({ text }) => text)

@@ -4,7 +4,6 @@
  */
 
 import type { CallFrame, IoEvent, TransferEvent, WriteEvent } from '../../history/io-events.ts';
-import { groupBy } from '../../history/lists.ts';
 import { maskBytes, maskSecrets } from '../../runtime/secrets/mask.ts';
 import type { RelativePaths } from '../relative-paths.ts';
 
@@ -14,7 +13,7 @@ const ANY_HOME = /^\/(?:root|(?:home|Users)\/[^/]+)\//;
 export function maskIoEvents(events: readonly IoEvent[]): IoEvent[] {
   const maskedBytes = new Map<IoEvent, string>();
   const withBytes = events.filter((event) => 'bytes' in event);
-  for (const stream of groupBy(withBytes, nameStream).values()) {
+  for (const stream of Map.groupBy(withBytes, nameStream).values()) {
     const masked = maskBytes(stream.map(({ bytes }) => bytes).join(''));
     let start = 0;
     for (const event of stream) {

@@ -29,7 +29,6 @@ import {
   reportsFoundValue,
   storesValue,
 } from '../../history/declarations/questions.ts';
-import { pushToGroup } from '../../history/lists.ts';
 import type { Json } from '../../history/operation.ts';
 import type { AnsweredCall } from './probe.ts';
 
@@ -168,7 +167,7 @@ export class ReadBackCheck {
   }
 
   #noteWrite(key: string | null, written: Json): void {
-    pushToGroup(this.#written, key, written);
+    this.#written.getOrInsert(key, []).push(written);
   }
 
   #checkRead(key: string | null, found: Json, exchange: AnsweredCall): string | null {

@@ -11,7 +11,6 @@ import {
   observesState,
   updatesState,
 } from '../../history/declarations/questions.ts';
-import { groupBy } from '../../history/lists.ts';
 import { because, type Reason } from '../../history/reasons/reason.ts';
 import { SECOND } from '../../history/time-units.ts';
 import type { FaultRecord } from '../../history/trial-records.ts';
@@ -144,7 +143,7 @@ function buildMajorityAnomaly(
   // The page stresses the last sentence. The flag --recovery-time is not named, because some hunts refuse it.
   const sentences = [
     `A majority must serve within the recovery time, ${recoveryMs / 1000} s. If the store does not promise that, set majorityServes: false.`,
-    ...[...groupBy(away, (node) => describeAbsence(node, inForce))].map(
+    ...[...Map.groupBy(away, (node) => describeAbsence(node, inForce))].map(
       ([state, absent]) => `${joinWithAnd(absent)} ${absent.length === 1 ? 'was' : 'were'} ${state}.`,
     ),
     `At the last try, with a new client, ${lastTry}.`,

@@ -4,7 +4,6 @@
  */
 
 import type { Anomaly, Verdict } from '../../checker/verdict.ts';
-import { groupBy } from '../../history/lists.ts';
 import {
   because,
   buildVerdictReasons,
@@ -52,7 +51,7 @@ export function addSanitizerReports(verdict: Verdict, reports: readonly Anomaly[
   // The first node that halts ends the trial, often while others are still looking up the symbols for the same bug.
   const locatedKinds = new Set(reports.filter(({ facts }) => facts.place !== '').map(({ facts }) => facts.kind));
   const informative = reports.filter(({ facts }) => facts.place !== '' || !locatedKinds.has(facts.kind));
-  const distinct = [...groupBy(informative, ({ facts }) => facts.name ?? '')]
+  const distinct = [...Map.groupBy(informative, ({ facts }) => facts.name ?? '')]
     .sort(([a], [b]) => (a < b ? -1 : 1))
     .flatMap(([, same]) => same.slice(0, 1));
   const others = verdict.anomalies.filter((anomaly) => !reports.some((report) => isHaltAfter(anomaly, report)));

@@ -4,7 +4,6 @@
  */
 
 import { type KeyValue, listReads, listWrites } from '../../history/declarations/keys-and-values.ts';
-import { groupBy } from '../../history/lists.ts';
 import { endTimeOf, type Json, type Operation } from '../../history/operation.ts';
 import type { FaultRecord } from '../../history/trial-records.ts';
 import { crashesNodes, delaysMessages } from '../../nemesis/lookup.ts';
@@ -21,7 +20,7 @@ export function hasSurvivingWrites(operations: readonly Operation[], faults: rea
   const writes = operations.flatMap((operation) =>
     listWritten(operation).map((written) => ({ id: JSON.stringify(written), operation })),
   );
-  const survivors = [...groupBy(writes, ({ id }) => id)].filter(([id, [write, another]]) => {
+  const survivors = [...Map.groupBy(writes, ({ id }) => id)].filter(([id, [write, another]]) => {
     // A second write of the same value could have repaired a loss.
     if (write?.operation.outcome !== 'ok' || another !== undefined) return false;
     return hazards.some((at) => endTimeOf(write.operation) < at && at < (lastReadAt.get(id) ?? -1));

@@ -173,9 +173,7 @@ export class UndoLog {
       needsSpace: length > 0 && file.blocks.needSpace(at, end),
       isDurable: false,
     };
-    const log = this.#changes.get(file) ?? [];
-    log.push(change);
-    this.#changes.set(file, log);
+    this.#changes.getOrInsert(file, []).push(change);
     this.#bytes += RECORD_BYTES + replaced.length;
     file.modifiedAtMs = change.atMs;
     return change;

@@ -1,10 +1,4 @@
-/** Groups and searches lists. This package imports nothing from the rest of Ordeal. */
-
-export function pushToGroup<Key, Item>(lists: Map<Key, Item[]>, key: Key, item: Item): void {
-  const list = lists.get(key);
-  if (list === undefined) lists.set(key, [item]);
-  else list.push(item);
-}
+/** Searches lists. This package imports nothing from the rest of Ordeal. */
 
 /** Binary search: how many items at the start of a list pass a test that all later ones fail. */
 export function countLeading<Item>(list: ArrayLike<Item>, passes: (item: Item) => boolean): number {

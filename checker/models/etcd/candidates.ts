@@ -4,7 +4,6 @@
  * values that nobody read are one candidate, which keeps the number of possibilities small.
  */
 
-import { pushToGroup } from '../../../history/lists.ts';
 import type { Json } from '../../../history/operation.ts';
 import { type EtcdCall, nameOfValue, stepsOf, type UnplacedWrite } from './revisions.ts';
 import {
@@ -67,7 +66,8 @@ export function buildCandidates(
   nameOf: EntryNaming,
 ): WriteCandidate[] {
   const keysByLease = new Map<Json, string[]>();
-  for (const step of operations.flatMap(stepsOf)) if ('lease' in step) pushToGroup(keysByLease, step.lease, step.put);
+  for (const step of operations.flatMap(stepsOf))
+    if ('lease' in step) keysByLease.getOrInsert(step.lease, []).push(step.put);
   const candidates = new Map<string | EtcdCall, WriteCandidate>();
   for (const { call, from, to } of unplaced) {
     const { value } = call.input;

@@ -8,7 +8,6 @@
  * without any possible entry is a violation. If there is none, the result guides order.ts.
  */
 
-import { pushToGroup } from '../../../history/lists.ts';
 import { buildCandidates, createEntryNaming, type EntryNaming, type WriteCandidate } from './candidates.ts';
 import { applyPlacedOperation } from './claims.ts';
 import { type FreeRevision, KeyPossibilities } from './possibilities.ts';
@@ -48,7 +47,7 @@ export function followKeys(
           summary: `succeeded, but the store was only at revision ${revision}`,
           others: [],
         };
-      pushToGroup(reads, readRevision, reader);
+      reads.getOrInsert(readRevision, []).push(reader);
     }
   // Without unplaced writes a key has one possibility, which needs no name.
   const nameOf = unplaced.length === 0 ? () => '' : createEntryNaming(history.operations);

@@ -3,7 +3,6 @@
  * because a put with a lease takes effect only while the lease exists.
  */
 
-import { groupBy } from '../../../history/lists.ts';
 import type { Json } from '../../../history/operation.ts';
 import type { CheckOperation } from '../../porcupine-ts/src/operation.ts';
 import type { EtcdAnswer, EtcdRequest } from './store.ts';
@@ -22,7 +21,7 @@ const isBefore = (a: Call, b: Call): boolean => (a.return ?? NEVER) < b.call;
 
 export function indexLeases(operations: readonly Call[]): LeaseIndex {
   const byLease = (f: string) =>
-    groupBy(
+    Map.groupBy(
       operations.filter(({ input }) => input.f === f && input.value),
       ({ input }) => input.value,
     );

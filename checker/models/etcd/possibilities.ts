@@ -98,8 +98,7 @@ export class KeyPossibilities {
         for (const before of this.stateOf(key).layer.values())
           for (const entry of candidate.outcomes(key, before.entry, revision)) {
             if (++this.#changes > CHANGES_MAX) return null;
-            const layer = layers.get(key) ?? new Map();
-            layers.set(key, layer);
+            const layer = layers.getOrInsertComputed(key, () => new Map());
             this.#add(layer, entry, revision).viaCandidates.push({ before, candidate });
           }
     for (const [key, layer] of layers) {

@@ -5,7 +5,6 @@
  * free: each was made by one of the unplaced writes. follow.ts continues from here.
  */
 
-import { pushToGroup } from '../../../history/lists.ts';
 import type { Json } from '../../../history/operation.ts';
 import type { CheckOperation } from '../../porcupine-ts/src/operation.ts';
 import type { Timeline } from '../../porcupine-ts/src/timeline.ts';
@@ -119,7 +118,7 @@ export function placeOperations(history: EtcdTimeline): RevisionPlacement | Revi
     if (rival !== undefined)
       return { culprit: call, summary: `${claim}, and so did another request`, others: [rival.call] };
     if (madeRevision) writers.set(revision, placed);
-    else pushToGroup(readers, revision, placed);
+    else readers.getOrInsert(revision, []).push(placed);
   }
   return { last: revisionOf(latest), writers, readers, unplaced: placeByValues(operations, unplaced, writers) };
 }

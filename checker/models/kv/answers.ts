@@ -12,7 +12,7 @@
  */
 
 import { isNo, parseOutcome } from '../../../history/formats/dialect/vocabulary.ts';
-import { groupBy, groupByKey } from '../../../history/lists.ts';
+import { groupByKey } from '../../../history/lists.ts';
 import { endTimeOf, isRecord, type Json, type Operation, valueShownByRefusal } from '../../../history/operation.ts';
 import { isRead } from '../../../history/operation-names.ts';
 import { because, type Reason } from '../../../history/reasons/reason.ts';
@@ -110,7 +110,7 @@ export function interpretUpdateAnswers(
   const isStatedValue = ({ label, value, isBlank, isKnown }: Answer): boolean =>
     label === 'previous' && (isBlank || isKnown || (writtenTypes.has(typeof value) && !mayMeanNothing(value)));
   const all = collected.filter(({ label }) => label !== 'existed');
-  for (const [f, answers] of groupBy(all, ({ operation }) => operation.f)) {
+  for (const [f, answers] of Map.groupBy(all, ({ operation }) => operation.f)) {
     if (f === 'delete' && !knowsAbsence) continue;
     const passesIf = (yes: boolean): boolean =>
       tryMeaning(addExistenceChecks(model), initial, [...initialWrites, ...replace(rewriteFlags(answers, yes))]) ===
@@ -264,7 +264,7 @@ function tellValues(answers: readonly Answer[], absencesMax: number, hasDeletes:
 /** Whether numbers could be counts of rows, or revisions, which rise with every change of a key. */
 function mayBeCounts(answers: readonly Answer[]): boolean {
   if (answers.every(({ value }) => Number(value) === 0 || Number(value) === 1)) return true;
-  return [...groupBy(answers, ({ operation }) => operation.key).values()].every((keyAnswers) => {
+  return [...Map.groupBy(answers, ({ operation }) => operation.key).values()].every((keyAnswers) => {
     // A refusal changes nothing, so several may show one revision.
     if (keyAnswers[0]?.operation.f !== 'cas' && countDistinct(keyAnswers) < keyAnswers.length) return false;
     let latestStart = Number.NEGATIVE_INFINITY;

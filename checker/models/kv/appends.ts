@@ -4,7 +4,6 @@
  */
 
 import { isGenericStatus } from '../../../history/formats/dialect/vocabulary.ts';
-import { groupBy } from '../../../history/lists.ts';
 import type { Operation } from '../../../history/operation.ts';
 import { because } from '../../../history/reasons/reason.ts';
 import type { JudgeOptions } from '../../judge-options.ts';
@@ -55,7 +54,7 @@ function findUnclearBlanks(operations: readonly Operation[], appends: readonly O
   const absencesMax = keyCount + operations.filter(({ f }) => f === 'delete').length;
   if (blanks.length > 2 * absencesMax) return new Set(blanks);
   // Histories that earlier versions imported from events lack each answer that equals its argument.
-  const writers = groupBy(operations, (operation) => `${operation.key} ${valueWrittenBy(operation)}`);
+  const writers = Map.groupBy(operations, (operation) => `${operation.key} ${valueWrittenBy(operation)}`);
   const mayHaveEchoed = (append: Operation): boolean => {
     const text = `${append.value}`;
     for (let from = 0; from < text.length; from++)

@@ -4,7 +4,6 @@
  * soon as the release was called. So slow answers only shorten a hold.
  */
 
-import { groupBy } from '../../../history/lists.ts';
 import { endTimeOf, type Operation } from '../../../history/operation.ts';
 import { MS } from '../../../history/time-units.ts';
 import type { ClockFault } from '../../judge-options.ts';
@@ -42,7 +41,7 @@ export function computeHolds(
   clockFaults: readonly ClockFault[],
 ): LeaseHold[] {
   const faults = clockFaults.toSorted((a, b) => a.from - b.from);
-  const owners = groupBy(
+  const owners = Map.groupBy(
     operations.toSorted((a, b) => a.invokedAt - b.invokedAt),
     ownerOf,
   );
@@ -78,7 +77,7 @@ export function computeHolds(
  * process only happens to have the number of a named owner. Neither ends a hold if it was refused.
  */
 function findStrayReleases(ownerOperations: readonly Operation[]): Operation[] {
-  const namedAndUnnamed = groupBy(ownerOperations, ({ value }) => value === null);
+  const namedAndUnnamed = Map.groupBy(ownerOperations, ({ value }) => value === null);
   return [...namedAndUnnamed.values()]
     .filter((group) => group.every(({ f }) => f === 'release'))
     .flat()

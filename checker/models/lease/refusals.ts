@@ -3,7 +3,6 @@
  * otherwise a pass is vacuous.
  */
 
-import { groupBy } from '../../../history/lists.ts';
 import { endTimeOf, type Operation } from '../../../history/operation.ts';
 import { MS } from '../../../history/time-units.ts';
 import { ownerOf } from '../lock-owner.ts';
@@ -39,7 +38,7 @@ export function lacksRefusal(operations: readonly Operation[]): boolean {
   const acquires = operations.filter(({ f }) => f === 'acquire');
   if (acquires.some(({ result }) => result === false) || onlyIssuesTokens(operations)) return false;
   // A client may refuse by throwing NotDone. Such failures alternate with grants, whereas an outage fails all in a row.
-  const failuresAfterSuccess = [...groupBy(acquires, ({ node }) => node).values()].flatMap((nodeAcquires) =>
+  const failuresAfterSuccess = [...Map.groupBy(acquires, ({ node }) => node).values()].flatMap((nodeAcquires) =>
     nodeAcquires.filter(({ outcome }, index) => outcome === 'fail' && nodeAcquires[index - 1]?.outcome === 'ok'),
   );
   return failuresAfterSuccess.length <= OUTAGES_PER_GRANT_MAX * acquires.filter(isGrant).length;

@@ -1,7 +1,6 @@
 /** Limits for trying a user's model on a few operations before the check. */
 
 import { runInNewContext } from 'node:vm';
-import { groupBy } from '../../../history/lists.ts';
 import type { Operation } from '../../../history/operation.ts';
 
 const SAMPLES_PER_FUNCTION = 6;
@@ -12,7 +11,7 @@ export const REPLAYED_MAX = 2000;
 const TIMEOUT_MS = 10_000;
 
 export const sampleOperations = (operations: readonly Operation[]): Operation[] =>
-  [...groupBy(operations, ({ f }) => f).values()]
+  [...Map.groupBy(operations, ({ f }) => f).values()]
     .flatMap((group) => group.slice(0, SAMPLES_PER_FUNCTION))
     .slice(0, SAMPLES_MAX);
 

@@ -2,7 +2,7 @@
 
 import { stepNameOf } from '../../../history/declarations/questions.ts';
 import { isWatch, writtenRevisionOf } from '../../../history/declarations/watches.ts';
-import { groupBy, groupByKey } from '../../../history/lists.ts';
+import { groupByKey } from '../../../history/lists.ts';
 import type { Json, Operation } from '../../../history/operation.ts';
 import { reasonFor } from '../../../history/reasons/reason.ts';
 import { createOperationError, type InterpretedAnswers, shortJson } from '../history-model.ts';
@@ -59,7 +59,7 @@ export const isJoined = (change: Change): boolean => change.transaction !== unde
 export function joinSimultaneousChanges(operations: readonly Operation[]): InterpretedAnswers | null {
   const calls = operations.filter(({ f }) => f === 'write' || f === 'delete');
   if (new Set(calls.map(({ invokedAt }) => invokedAt)).size === calls.length) return null;
-  const groups = groupBy(calls, ({ invokedAt, completedAt, outcome }) => `${invokedAt} ${completedAt} ${outcome}`);
+  const groups = Map.groupBy(calls, ({ invokedAt, completedAt, outcome }) => `${invokedAt} ${completedAt} ${outcome}`);
   const transactions = [...groups.values()].flatMap(splitIntoTransactions);
   if (transactions.length === 0) return null;
   const firstOf = new Map(transactions.flatMap((steps) => steps.map((call) => [call, steps[0]?.index])));
@@ -77,7 +77,7 @@ export function joinSimultaneousChanges(operations: readonly Operation[]): Inter
 function splitIntoTransactions(simultaneous: readonly Operation[]): Operation[][] {
   if (simultaneous.length < 2) return [];
   const revisions = new Set(simultaneous.flatMap((call) => revisionOf(call) ?? []));
-  const candidates = revisions.size > 1 ? [...groupBy(simultaneous, revisionOf).values()] : [simultaneous];
+  const candidates = revisions.size > 1 ? [...Map.groupBy(simultaneous, revisionOf).values()] : [simultaneous];
   return candidates
     .map((calls) => [...groupByKey(calls).values()].filter(({ length }) => length === 1).flat())
     .filter(({ length }) => length > 1);

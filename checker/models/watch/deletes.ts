@@ -4,7 +4,7 @@
  */
 
 import { feedItemsOf, isFeedEvent } from '../../../history/declarations/watches.ts';
-import { countLeading, groupBy, groupByKey } from '../../../history/lists.ts';
+import { countLeading, groupByKey } from '../../../history/lists.ts';
 import { endTimeOf, isAfter, type Operation } from '../../../history/operation.ts';
 import type { Finding } from '../user/user-model.ts';
 import { areOneTransaction, type Change, revisionOf } from './changes.ts';
@@ -93,7 +93,7 @@ export function* listPossibleCauses(feed: Feed, due: DueDelete): Generator<Revis
 /** Finds two deletes of different transactions that both removed a value, and returned the same revision. */
 export function findSharedRevision(feed: Feed, dueDeletes: readonly DueDelete[]): Finding | null {
   const numbered = dueDeletes.filter(({ call }) => revisionOf(call) !== null);
-  for (const [revision, shared] of groupBy(numbered, ({ to }) => to)) {
+  for (const [revision, shared] of Map.groupBy(numbered, ({ to }) => to)) {
     const sure =
       shared.length < 2
         ? []

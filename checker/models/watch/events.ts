@@ -31,8 +31,7 @@ export function indexEvents(
     for (const event of feedItemsOf(watch.result).filter(isFeedEvent)) {
       const key = String(event[1]);
       if (!isInRange(key, range, compare)) continue;
-      const byRevision = byKey.get(key) ?? new Map<number, DeliveredEvent>();
-      byKey.set(key, byRevision);
+      const byRevision = byKey.getOrInsertComputed(key, () => new Map());
       const known = byRevision.get(event[0]);
       if (known === undefined || endTimeOf(watch) < endTimeOf(known.watch)) byRevision.set(event[0], { event, watch });
     }

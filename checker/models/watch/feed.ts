@@ -4,7 +4,7 @@
  */
 
 import { type FeedEvent, feedItemsOf, isFeedEvent } from '../../../history/declarations/watches.ts';
-import { countLeading, groupByKey, pushToGroup } from '../../../history/lists.ts';
+import { countLeading, groupByKey } from '../../../history/lists.ts';
 import { endTimeOf, isAfter, type Json, type Operation } from '../../../history/operation.ts';
 import { toMapKey } from '../../explain/detection.ts';
 import { createOperationError, shortJson } from '../history-model.ts';
@@ -156,7 +156,7 @@ function listDoneTimes(entries: readonly FeedEntry[], deletes: readonly Operatio
   const ended = new Map<string | null, { readonly invokedAt: number; readonly allEndedAt: number }[]>();
   for (const call of deletes.toSorted((a, b) => a.invokedAt - b.invokedAt)) {
     const allEndedAt = Math.max(ended.get(call.key)?.at(-1)?.allEndedAt ?? -Infinity, latestEffectOf(call));
-    pushToGroup(ended, call.key, { invokedAt: call.invokedAt, allEndedAt });
+    ended.getOrInsert(call.key, []).push({ invokedAt: call.invokedAt, allEndedAt });
   }
   return entries.map((entry) => {
     const calls = entry.write === null ? (ended.get(entry.key) ?? []) : [];
@@ -203,8 +203,7 @@ class FeedBuilder {
   constructor(isInRange: (key: string) => boolean, writes: readonly Operation[]) {
     this.#isInRange = isInRange;
     for (const write of writes) {
-      const byValue = this.#writesByKey.get(write.key) ?? new Map<Json, Operation>();
-      this.#writesByKey.set(write.key, byValue);
+      const byValue = this.#writesByKey.getOrInsertComputed(write.key, () => new Map());
       const earlier = byValue.get(toMapKey(write.value));
       if (earlier === undefined || earlier.outcome === 'fail') byValue.set(toMapKey(write.value), write);
       else if (write.outcome !== 'fail') throw createRepeatedValueError(write, earlier);
@@ -233,7 +232,7 @@ class FeedBuilder {
       }
       entry = { revision, key, value, write: write ?? null, cause: null, shownBy: read, isDelivered: false };
       this.entries.push(entry);
-      pushToGroup(this.byRevision, revision, entry);
+      this.byRevision.getOrInsert(revision, []).push(entry);
       if (write) this.byWrite.set(write, entry);
     }
     if (endTimeOf(read) < endTimeOf(entry.shownBy)) entry.shownBy = read;

@@ -16,7 +16,7 @@ import {
   WATCH_ANSWER_FORM,
   writtenRevisionOf,
 } from '../../../history/declarations/watches.ts';
-import { formatNames, groupBy, groupByKey, keepFirstByKey } from '../../../history/lists.ts';
+import { formatNames, groupByKey, keepFirstByKey } from '../../../history/lists.ts';
 import { endTimeOf, isAfter, type Operation } from '../../../history/operation.ts';
 import { because, buildVerdictReasons, reasonsOf } from '../../../history/reasons/reason.ts';
 import type { JudgeOptions } from '../../judge-options.ts';
@@ -83,7 +83,7 @@ function judgeFeeds(operations: readonly Operation[], options: JudgeOptions): Ve
   const quiescentAt = changes.reduce((last, change) => Math.max(last, endTimeOf(change)), -Infinity);
   const changesByKey = groupByKey(changes);
   const watchedKeys = new Set<string | null>();
-  const byRange = groupBy(watches, (watch) => `${watch.key ?? ''}\0${recordedEndOf(watch) ?? ''}`);
+  const byRange = Map.groupBy(watches, (watch) => `${watch.key ?? ''}\0${recordedEndOf(watch) ?? ''}`);
   const ranges = [...byRange.values()].map(([watch]) => rangeOf(watch as Operation) as KeyRange);
   const eventsByKey = indexEvents(haveOverlap(ranges, keys.compare) ? answered : [], keys.compare);
   let reliesOnJoin = false;

@@ -3,7 +3,7 @@
  * Its steps need not share a revision, and it has no end. A missing event may thus still come, and proves no violation.
  */
 
-import { groupBy, groupByKey } from '../../../history/lists.ts';
+import { groupByKey } from '../../../history/lists.ts';
 import type { Operation } from '../../../history/operation.ts';
 import type { Change } from './changes.ts';
 import { type Feed, findEntryAfter, findEntryBefore, rankAbove, reconstructFeed } from './feed.ts';
@@ -16,7 +16,7 @@ import { findUnexplainedDelete } from './order.ts';
  */
 export function whyPartlyDelivered(changes: readonly Change[], watches: readonly Operation[]): string | null {
   const timedOut = changes.filter(({ outcome }) => outcome === 'info');
-  const stepsByIndex = groupBy(timedOut, ({ index }) => index);
+  const stepsByIndex = Map.groupBy(timedOut, ({ index }) => index);
   if (stepsByIndex.size === timedOut.length) return null;
   const feed = reconstructFeed(() => true, changes, watches);
   if (!('entries' in feed)) return UNDECIDED;

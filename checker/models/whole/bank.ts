@@ -3,7 +3,6 @@
  * then in any order every read finds the same total and no negative balance.
  */
 
-import { pushToGroup } from '../../../history/lists.ts';
 import { isRecord, type Json, type Operation } from '../../../history/operation.ts';
 import { classifyAs } from '../../explain/detection.ts';
 import { parseDecimal, sumOf } from '../decimals.ts';
@@ -71,7 +70,7 @@ function checkBank(operations: readonly Operation[], options: KeyCheckOptions): 
         };
       return balance ?? [];
     });
-    pushToGroup(readsBySum, sumOf(balances).toFixed(), read);
+    readsBySum.getOrInsert(sumOf(balances).toFixed(), []).push(read);
   }
   const statedTotal = computeStatedTotal(options, accounts.size);
   const findings = [

@@ -4,7 +4,6 @@
  */
 
 import type Big from 'big.js';
-import { groupBy } from '../../../history/lists.ts';
 import { mentionProcess } from '../../../history/notation.ts';
 import type { Operation } from '../../../history/operation.ts';
 import { COUNTER } from '../../../history/operation-names.ts';
@@ -158,7 +157,7 @@ const buildCounterCheck: FinalCheckBuilder = (changes, { initial, memoryBytes = 
 
 /** Fewer amounts with the same subset sums: equal amounts are bundled by 1, 2, 4, … and the rest. */
 function* bundleEqualAmounts(amounts: readonly Big[]): Generator<Big> {
-  const equal = groupBy(amounts, (amount) => amount.toFixed());
+  const equal = Map.groupBy(amounts, (amount) => amount.toFixed());
   for (const remaining of equal.values())
     for (let size = 1; remaining.length > 0; size *= 2) yield sumOf(remaining.splice(0, size));
 }

@@ -3,7 +3,6 @@
  * added.
  */
 
-import { groupBy } from '../../../history/lists.ts';
 import type { Json, Operation } from '../../../history/operation.ts';
 import { classifyAs, formatBriefly, toMapKey } from '../../explain/detection.ts';
 import { createOperationError } from '../history-model.ts';
@@ -38,7 +37,7 @@ export function findUnexpectedElement(
   ofEachKind = false,
 ): Finding[] {
   const unexpected = elements.filter((item) => (adds.get(toMapKey(item))?.outcome ?? 'fail') === 'fail');
-  const kinds = groupBy(unexpected, (item) => ofEachKind && adds.has(toMapKey(item)));
+  const kinds = Map.groupBy(unexpected, (item) => ofEachKind && adds.has(toMapKey(item)));
   return [...kinds.values()].flatMap(([first = null]) => reportUnexpectedElement(read, first, adds));
 }
 

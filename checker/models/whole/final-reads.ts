@@ -4,7 +4,6 @@
  * read is final if it followed the last change.
  */
 
-import { groupBy, pushToGroup } from '../../../history/lists.ts';
 import { mentionProcess } from '../../../history/notation.ts';
 import { endTimeOf, isFinalRead, type Operation } from '../../../history/operation.ts';
 import { findQuiescenceTime } from '../../absence.ts';
@@ -20,7 +19,7 @@ export interface FinalReaders {
 }
 
 export function identifyReaders(operations: readonly Operation[]): FinalReaders {
-  const clients = [...groupBy(operations, ({ process }) => process).values()];
+  const clients = [...Map.groupBy(operations, ({ process }) => process).values()];
   const starts = clients.map((session) => (session[0] as Operation).invokedAt).sort((a, b) => b - a);
   const timedOut = clients
     .map((session) => session.at(-1) as Operation)
@@ -55,7 +54,7 @@ export function collectFinalReads(operations: readonly Operation[], readers: Fin
     // A process that timed out and was replaced owes no final read: its successor makes it.
     const isExcused = renumbered.has(read.process) && (!isAfterChanges || (isMarked && read.outcome !== 'ok'));
     if (isExcused) continue;
-    if (isAfterChanges) pushToGroup(attempts, reader, read);
+    if (isAfterChanges) attempts.getOrInsert(reader, []).push(read);
     // A client that read earlier owes a final read too. An empty list shows that it made none.
     else if (nodes.length === 0 && hasClients && !attempts.has(reader)) attempts.set(reader, []);
   }

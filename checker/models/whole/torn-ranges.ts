@@ -5,7 +5,7 @@
 
 import type { KnownKeys } from '../../../history/declarations/key-reads.ts';
 import { isDelete, isPlainWrite } from '../../../history/declarations/questions.ts';
-import { countLeading, groupBy, groupByKey } from '../../../history/lists.ts';
+import { countLeading, groupByKey } from '../../../history/lists.ts';
 import { endTimeOf, type Json, type Operation } from '../../../history/operation.ts';
 import { classifyAs, toMapKey, withPremises } from '../../explain/detection.ts';
 import type { Finding } from '../user/user-model.ts';
@@ -18,7 +18,7 @@ interface Lifetime {
 
 /** Returns the lifetime of a value of one key. It is empty unless exactly one operation can have given that value. */
 function indexLifetimes(changes: readonly Operation[]): (value: Json) => Lifetime {
-  const byValue = groupBy(changes, (change) => toMapKey(isDelete(change) ? null : change.value));
+  const byValue = Map.groupBy(changes, (change) => toMapKey(isDelete(change) ? null : change.value));
   const acknowledged = changes.filter(({ outcome }) => outcome === 'ok').sort((a, b) => a.invokedAt - b.invokedAt);
   // At each position: of that change and all that began later, the one that ended first.
   const earliestEnding = [...acknowledged];

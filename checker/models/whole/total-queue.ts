@@ -2,7 +2,6 @@
  * Jepsen's total-queue: what goes in must come out, in any order and at least once. The history must drain the queue.
  */
 
-import { groupBy } from '../../../history/lists.ts';
 import { endTimeOf, type Operation } from '../../../history/operation.ts';
 import { because } from '../../../history/reasons/reason.ts';
 import { findQuiescenceTime } from '../../absence.ts';
@@ -55,7 +54,7 @@ function checkQueue(
   const enqueues = operations.filter(({ f }) => f === 'enqueue');
   const adds = indexAddsByElement(enqueues);
   const acknowledged = enqueues.filter(({ outcome }) => outcome === 'ok');
-  const waiting = groupBy(acknowledged, ({ value }) => toMapKey(value));
+  const waiting = Map.groupBy(acknowledged, ({ value }) => toMapKey(value));
   const dequeues = operations.filter(({ f }) => f === 'dequeue');
   const findings: Finding[] = [];
   for (const dequeue of dequeues) {

@@ -1,7 +1,6 @@
 /** Folds storage calls into a few rows: first the neighbouring calls on one file, and then the rows that are alike. */
 
 import { isFileCall, type StorageEvent } from '../../../history/io-events.ts';
-import { groupBy } from '../../../history/lists.ts';
 
 export interface CallRow {
   /** Calls on one file, in order. */
@@ -53,7 +52,7 @@ function continuesRow(row: readonly StorageEvent[], call: StorageEvent): boolean
 
 /** Lets the first of the rows with one key stand for the others. */
 export function foldAlike<Row extends CallRow>(rows: readonly Row[], keyOf: (row: Row) => unknown): Row[] {
-  return [...groupBy(rows, keyOf).values()].map(([first, ...others]) => ({
+  return [...Map.groupBy(rows, keyOf).values()].map(([first, ...others]) => ({
     ...first!,
     repetitions: others.flatMap(({ calls }) => calls),
   }));

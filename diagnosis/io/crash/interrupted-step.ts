@@ -1,7 +1,7 @@
 /** Finds what a node was doing to its files when it crashed, what it had not synced, and what its recovery did. */
 
 import { type IoRecord, isFileCall, type StorageEvent } from '../../../history/io-events.ts';
-import { groupBy, keepLowestRanked } from '../../../history/lists.ts';
+import { keepLowestRanked } from '../../../history/lists.ts';
 import { endTimeOf } from '../../../history/operation.ts';
 import { crashesNodes } from '../../../nemesis/lookup.ts';
 import type { AnomalyDiagnosis } from '../../anomaly.ts';
@@ -152,7 +152,7 @@ function selectUnsyncedRows(
   calls: readonly StorageEvent[],
   carriesValue: (call: StorageEvent) => boolean,
 ): RowSelection<UnsyncedRow> {
-  const groups = groupBy(calls.filter(isChange), (call) => `${call.kind} ${isUndoneBy(crash, call)} ${call.file}`);
+  const groups = Map.groupBy(calls.filter(isChange), (call) => `${call.kind} ${isUndoneBy(crash, call)} ${call.file}`);
   const rows = [...groups.values()].map((group) => {
     const main = group.find(carriesValue) ?? toRow(group).main;
     return { ...toRow(group), main, isUndone: isUndoneBy(crash, main) };

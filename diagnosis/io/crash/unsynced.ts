@@ -15,8 +15,7 @@ export function findUnsynced(calls: readonly StorageEvent[]): Set<StorageEvent> 
   /** What a sync of each file or folder would cover. Hard links share one list. */
   const pending = new Map<string, StorageEvent[]>();
   const pendingAt = (path: string): StorageEvent[] => {
-    const list = pending.get(path) ?? [];
-    pending.set(path, list);
+    const list = pending.getOrInsert(path, []);
     return list;
   };
   for (const call of sortByEnd(calls)) {

@@ -5,7 +5,6 @@
  */
 
 import { isBlank } from '../../formats/dialect/vocabulary.ts';
-import { pushToGroup } from '../../lists.ts';
 import { FINAL_READ, isRecord, type Json } from '../../operation.ts';
 import { returnsFoundValue } from '../../operation-names.ts';
 import type { ProvisionalCalls } from './provisional-calls.ts';
@@ -32,7 +31,7 @@ export function clearBlankResults(calls: ProvisionalCalls): void {
     for (const operation of calls.operations) {
       const { value, outcome, result } = operation;
       if (operation.f !== f || result === null || (value === null && result === 0)) continue;
-      if (outcome === 'ok' && isUpdate(f)) pushToGroup(calls.builder.clearedBlanks, result, operation);
+      if (outcome === 'ok' && isUpdate(f)) calls.builder.clearedBlanks.getOrInsert(result, []).push(operation);
       operation.result = null;
     }
   }

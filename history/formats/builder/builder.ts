@@ -7,7 +7,6 @@
  */
 
 import { readsManyKeys } from '../../declarations/key-reads.ts';
-import { pushToGroup } from '../../lists.ts';
 import type { FileTraits } from '../../notation.ts';
 import { FINAL_READ, type Json, type MutableOperation } from '../../operation.ts';
 import { isRead, returnsFoundValue } from '../../operation-names.ts';
@@ -100,7 +99,7 @@ export abstract class HistoryBuilder {
     const index = this.operations.length;
     if (index >= READ_LIMITS.operationsMax)
       throw this.fields.error(`more than ${READ_LIMITS.operationsMax} operations`);
-    if (typeof clientId !== 'number') pushToGroup(this.unnumbered, clientId, index);
+    if (typeof clientId !== 'number') this.unnumbered.getOrInsert(clientId, []).push(index);
     const node = record[FIELD.node];
     const operation: MutableOperation = {
       index,

@@ -4,7 +4,6 @@
  * in an excerpt of a run, becomes an operation too.
  */
 
-import { pushToGroup } from '../../lists.ts';
 import type { FileTraits } from '../../notation.ts';
 import type { Json, MutableOperation, OperationOutcome } from '../../operation.ts';
 import { sameJson } from '../../same-json.ts';
@@ -99,7 +98,7 @@ export class EventsBuilder extends HistoryBuilder {
   #removeFromClient({ clientId, position }: Call): void {
     const positions = typeof clientId === 'string' ? this.unnumbered.get(clientId) : undefined;
     positions?.splice(positions.lastIndexOf(position), 1);
-    pushToGroup(this.unnumbered, undefined, position);
+    this.unnumbered.getOrInsert(undefined, []).push(position);
     this.audit.assume(OVERLAP_NOTE, this.fields.line);
   }
 

@@ -3,7 +3,6 @@
  * is "detached" if it names no client, or if its client has gone on to another call. Only its id can then pair it.
  */
 
-import { pushToGroup } from '../../lists.ts';
 import type { Json } from '../../operation.ts';
 import type { RecordFields } from '../dialect/fields.ts';
 import type { ClientId } from './builder.ts';
@@ -50,7 +49,7 @@ export class OpenCalls {
     }
     const call: Call = { clientId, id, position: IDLE, f: '', invokedValue: null };
     const detached = clientId === undefined ? call : previous;
-    if (detached?.id !== undefined) pushToGroup(this.#detached, detached.id, detached);
+    if (detached?.id !== undefined) this.#detached.getOrInsert(detached.id, []).push(detached);
     if (clientId !== undefined) this.latest[clientId] = call;
     return call;
   }

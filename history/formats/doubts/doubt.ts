@@ -3,7 +3,6 @@
  * result. Ignoring it could change the verdict, so a doubt comes with other readings, each a value for `--columns`.
  */
 
-import { groupBy } from '../../lists.ts';
 import type { Json, Operation } from '../../operation.ts';
 import { formatMark, MEANINGS, NO_WORD, type OutcomeMark } from './marks.ts';
 
@@ -44,7 +43,7 @@ export type Suspicion = Omit<Doubt, 'places'> & { readonly positions: readonly n
 /** The reading in which these words stand for outcomes. */
 export function buildAlternative(marks: readonly OutcomeMark[]): AlternativeReading {
   const describeWord = (word = 'any text'): string => (word === NO_WORD ? 'no value' : word);
-  const parts = [...groupBy(marks, ({ meaning }) => meaning)].map(
+  const parts = [...Map.groupBy(marks, ({ meaning }) => meaning)].map(
     ([meaning, group]) => `${group.map(({ word }) => describeWord(word)).join(' or ')} means "${MEANINGS[meaning]}"`,
   );
   const isLenient = marks.every(({ meaning }) => meaning === 'info');

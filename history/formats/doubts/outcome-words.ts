@@ -6,7 +6,6 @@
  * `fail=gave_up:true`. If only failed reads have the error "ErrGone", the reading is `absent=error:errgone`.
  */
 
-import { groupBy } from '../../lists.ts';
 import { isRecord, type Operation } from '../../operation.ts';
 import { hasRole, putsValue, returnsFoundValue } from '../../operation-names.ts';
 import { isUnderstoodError, saysNoAnswer } from '../dialect/vocabulary.ts';
@@ -216,7 +215,7 @@ function isOutlier(
   if (reportsFailure(value) || (value === false && peers.length > 1)) return true;
   if (putsValue(f) && (value === -1 || (value === 0 && !COUNT_NAME.test(lastWordOf(name))))) {
     // The first write of a key may well have the number 0.
-    const writesByKey = groupBy(
+    const writesByKey = Map.groupBy(
       operations.filter((operation) => operation.f === f),
       ({ key }) => key,
     );
@@ -240,8 +239,8 @@ function buildReading(
   all: readonly WordGroup[],
   meaningOf: (group: WordGroup) => MarkMeaning,
 ): AlternativeReading {
-  const marks = [...groupBy(suspects, meaningOf)].flatMap(([meaning, alike]) =>
-    [...groupBy(alike, ({ word }) => word)].map(([word, marked]) => {
+  const marks = [...Map.groupBy(suspects, meaningOf)].flatMap(([meaning, alike]) =>
+    [...Map.groupBy(alike, ({ word }) => word)].map(([word, marked]) => {
       const isShared =
         word === NO_WORD || word === ANY_WORD || all.filter((group) => group.word === word).length > marked.length;
       return {

@@ -1,7 +1,6 @@
 /** Positions the timeline's rows: faults, nodes with their messages, then clients. Heights are in CSS pixels. */
 
 import { isAboutKey } from '../../../history/declarations/keys-and-values.ts';
-import { groupBy } from '../../../history/lists.ts';
 import type { Operation } from '../../../history/operation.ts';
 import { formatCount } from '../../../runtime/text.ts';
 import { measureText } from '../../text-layout.ts';
@@ -85,7 +84,7 @@ export function layOutTimeline(model: TimelineModel, { key, anomaly, showsOrder 
     addRow(LABELLED_ROW_HEIGHT, { kind: 'states', order });
   }
   const proof = findProofOperations(model, anomaly);
-  const captions = groupBy(proof, ({ process }) => model.laneOf.get(process));
+  const captions = Map.groupBy(proof, ({ process }) => model.laneOf.get(process));
   const addLanes = (text: string, lanes: readonly number[], height: number): void => {
     if (lanes.length > 0) addRow(HEADING_HEIGHT, { kind: 'heading', text });
     for (const lane of lanes.toSorted((a, b) => Number(captions.has(b)) - Number(captions.has(a)))) {

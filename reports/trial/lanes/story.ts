@@ -8,7 +8,6 @@ import { showsNoEffect } from '../../../diagnosis/faults/nearby.ts';
 import { type FaultPeriod, isStall } from '../../../diagnosis/faults/periods.ts';
 import { findPartitionSides } from '../../../diagnosis/nodes/partition-sides.ts';
 import { listFailingNodes } from '../../../diagnosis/record.ts';
-import { groupBy } from '../../../history/lists.ts';
 import { blocksLinks, crashesNodes } from '../../../nemesis/lookup.ts';
 import { joinWithAnd, pluralize } from '../../../runtime/text.ts';
 import type { Band, StaticLane, StaticTimeline } from '../../static-timeline/timeline.ts';
@@ -43,7 +42,7 @@ export function buildStory(context: SentenceContext): Required<StaticTimeline> {
   const to = Math.max(...bounds);
   const isShown = (at: number | null): at is number => at !== null && at >= from && at <= to;
   const { faults, note } = selectFaultsToDraw(data, anomaly, from, to);
-  const marksByLane = groupBy(marks, ({ lane }) => lane);
+  const marksByLane = Map.groupBy(marks, ({ lane }) => lane);
   const { names, omittedCount } = chooseLaneNames(context, [...marksByLane.keys()]);
   const lanes = names.map((name): StaticLane => {
     const allSpans = spans.get(name) ?? [];

@@ -5,7 +5,6 @@
 
 import type { Anomaly } from '../../../checker/verdict.ts';
 import { listFailingNodes } from '../../../diagnosis/record.ts';
-import { groupBy } from '../../../history/lists.ts';
 import { findStackTraces } from '../../../history/stack-trace.ts';
 import type { LogLine } from '../../../history/trial-records.ts';
 import { formatCount, truncate } from '../../../runtime/text.ts';
@@ -41,7 +40,7 @@ const exceptionCache = new WeakMap<TrialData, readonly ThrownException[]>();
 function findAllThrown(data: TrialData): readonly ThrownException[] {
   const thrown =
     exceptionCache.get(data) ??
-    [...groupBy(data.logs, ({ node }) => node)].flatMap(([node, lines]) => findThrownByNode(data, node, lines));
+    [...Map.groupBy(data.logs, ({ node }) => node)].flatMap(([node, lines]) => findThrownByNode(data, node, lines));
   exceptionCache.set(data, thrown);
   return thrown;
 }
@@ -81,7 +80,10 @@ export function findLoggedExceptions(data: TrialData, until = Infinity): LoggedE
     .filter(({ at }) => at <= until)
     .sort((a, b) => likeliestFirst(a, b) || a.at - b.at);
   return [
-    ...groupBy(thrown, ({ error, place: sourceLocation }) => `${sourceLocation} ${error.replace(/\d+/g, '')}`).values(),
+    ...Map.groupBy(
+      thrown,
+      ({ error, place: sourceLocation }) => `${sourceLocation} ${error.replace(/\d+/g, '')}`,
+    ).values(),
   ]
     .map((group) => ({
       ...(group[0] as ThrownException),

@@ -7,7 +7,7 @@
 import { deflateRawSync } from 'node:zlib';
 import type { Anomaly } from '../../../checker/verdict.ts';
 import { diagnose, diagnoseAnomaly } from '../../../diagnosis/diagnose.ts';
-import { countLeading, groupBy, keepLowestRanked } from '../../../history/lists.ts';
+import { countLeading, keepLowestRanked } from '../../../history/lists.ts';
 import { collectScalars, endTimeOf, type Operation } from '../../../history/operation.ts';
 import type { LogLine } from '../../../history/trial-records.ts';
 import { LINES_AFTER_START, listNamedKeys, sortByTime } from '../../log/entries.ts';
@@ -104,7 +104,7 @@ export function selectQuotedLines(data: TrialData, anomaly: Anomaly): QuotedLine
     const candidates = lines.filter((line, position) => position === 0 || !namesOtherKey(line));
     // A short start-up is quoted whole: "recovered 0 keys" is news, even if the first start said the same.
     const news = candidates.length <= LINES_AFTER_START ? candidates : candidates.filter((line) => !isBanner(line));
-    return keepLowestRanked([...groupBy(news, templateOf).values()].map(firstOf), LINES_AFTER_START, rankByRarity);
+    return keepLowestRanked([...Map.groupBy(news, templateOf).values()].map(firstOf), LINES_AFTER_START, rankByRarity);
   });
   const afterRestarts = keepLowestRanked(recoveries.filter(isRecent), QUOTE_LIMITS.afterRestarts, topic.distance);
   const chosen = new Set([...keyLines, ...traces, ...afterRestarts, ...selectLinesAtAnswer(data, anomaly)]);
@@ -113,7 +113,7 @@ export function selectQuotedLines(data: TrialData, anomaly: Anomaly): QuotedLine
     (line) =>
       isRecent(line) && !chosen.has(line) && !banners.has(line) && (keyLines.length === 0 || !namesOtherKey(line)),
   );
-  const groups = [...groupBy(nearby, templateOf).values()];
+  const groups = [...Map.groupBy(nearby, templateOf).values()];
   const rare = groups.filter((lines) => !isRoutine(data, lines)).flat();
   for (const line of keepLowestRanked(rare, QUOTE_LIMITS.rare, rankByRarity)) chosen.add(line);
   const routine = groups.filter((lines) => isRoutine(data, lines));
@@ -190,9 +190,9 @@ function createOtherKeyMatcher({ operations }: TrialData, { keys }: AnomalyTopic
 
 /** Finds a node's first lines, for each restart. */
 function findLinesAfterRestarts({ logs, nodeEvents }: TrialData, until: number): LogLine[][] {
-  const linesByNode = groupBy(logs, ({ node }) => node);
+  const linesByNode = Map.groupBy(logs, ({ node }) => node);
   const starts = nodeEvents.filter(({ kind, at }) => kind === 'started' && at <= until);
-  return [...groupBy(starts, ({ node }) => node)].flatMap(([node, nodeStarts]) =>
+  return [...Map.groupBy(starts, ({ node }) => node)].flatMap(([node, nodeStarts]) =>
     nodeStarts.slice(1).map(({ at }) => {
       const lines = linesByNode.get(node) ?? [];
       const first = countLeading(lines, (line) => line.at < at);

@@ -6,7 +6,6 @@ import type { Anomaly } from '../../../checker/verdict.ts';
 import { diagnoseAnomaly } from '../../../diagnosis/diagnose.ts';
 import { selectFaults } from '../../../diagnosis/faults/anomaly-faults.ts';
 import type { FaultPeriod } from '../../../diagnosis/faults/periods.ts';
-import { groupBy } from '../../../history/lists.ts';
 import { endTimeOf } from '../../../history/operation.ts';
 import { formatCount } from '../../../runtime/text.ts';
 import type { Markup } from '../../escape.ts';
@@ -34,7 +33,7 @@ export function renderLossHistogram(data: TrialData, anomaly: Anomaly): Markup |
   );
   const buildLayer = (style: 'ok' | 'lost', noun: string) => {
     const writes = shown.filter((write) => loss.lost.has(write) === (style === 'lost'));
-    const byBin = groupBy(writes, (write) => Math.min(BINS - 1, Math.floor((endTimeOf(write) - from) / binNs)));
+    const byBin = Map.groupBy(writes, (write) => Math.min(BINS - 1, Math.floor((endTimeOf(write) - from) / binNs)));
     const counts = Array.from({ length: BINS }, (_, bin) => byBin.get(bin)?.length ?? 0);
     return { style, label: `${formatCount(writes.length)} ${noun}`, counts };
   };

@@ -4,7 +4,7 @@
  */
 
 import { clockOffsetOf } from '../../../diagnosis/nodes/timeline.ts';
-import { countLeading, groupBy } from '../../../history/lists.ts';
+import { countLeading } from '../../../history/lists.ts';
 import type { StoredSpec } from '../../../history/schemas/spec.ts';
 import type { NodeEvent } from '../../../history/trial-records.ts';
 
@@ -21,7 +21,7 @@ export function buildClockLines(
   const skew = spec?.simulation?.clock;
   const startsUnskewed = !skew?.offsetMaxNs && !skew?.rateMaxPpm;
   const readings = events.filter((event) => ['clock', 'status'].includes(event.kind) && clockOffsetOf(event) !== null);
-  const byNode = groupBy(
+  const byNode = Map.groupBy(
     readings.sort((a, b) => a.at - b.at),
     ({ node }) => node,
   );

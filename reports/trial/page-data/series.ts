@@ -3,7 +3,7 @@
  * fault. They count every recorded operation, even those that the page leaves out.
  */
 
-import { countLeading, groupBy, pushToGroup } from '../../../history/lists.ts';
+import { countLeading } from '../../../history/lists.ts';
 import { endTimeOf, type Operation } from '../../../history/operation.ts';
 import type { FaultRecord, NodeEvent } from '../../../history/trial-records.ts';
 import { type Availability, computeAvailability } from './availability.ts';
@@ -88,7 +88,7 @@ export function computeChartSeries(
   }
   const oks = completed.filter(({ outcome }) => outcome === 'ok');
   const percentilesOf = (group: readonly Operation[], binsPerPoint: number): Omit<KindLatency, 'f'> => {
-    const byBin = groupBy(group, (operation) => Math.floor(binOf(operation) / binsPerPoint));
+    const byBin = Map.groupBy(group, (operation) => Math.floor(binOf(operation) / binsPerPoint));
     const bins = Array.from({ length: BINS / binsPerPoint }, (_, bin) => sortedLatencies(byBin.get(bin) ?? []));
     const line = (permille: number): Percentiles =>
       bins.map((list) => (list.length === 0 ? null : roundToFourDigits(toPlottableMs(percentile(list, permille)))));
@@ -124,7 +124,7 @@ const toPlottableMs = (ns: number): number => Math.max(1, ns) / 1e6;
 const roundToFourDigits = (value: number): number => Number(value.toPrecision(4));
 
 function groupByFunction(operations: readonly Operation[]): (readonly [f: string | null, readonly Operation[]])[] {
-  const kinds = [...groupBy(operations, ({ f }) => f)].sort(([, a], [, b]) => b.length - a.length);
+  const kinds = [...Map.groupBy(operations, ({ f }) => f)].sort(([, a], [, b]) => b.length - a.length);
   if (kinds.length <= KINDS_MAX) return kinds;
   return [...kinds.slice(0, KINDS_MAX - 1), [null, kinds.slice(KINDS_MAX - 1).flatMap(([, group]) => group)]];
 }
@@ -180,7 +180,7 @@ function computeCommitLag(events: readonly NodeEvent[]): ChartSeries['commitLag'
   for (const { kind, node, at, commitIndex } of [...events].sort((a, b) => a.at - b.at)) {
     if (commitIndex === null || kind !== 'status') continue;
     highest = Math.max(highest, commitIndex);
-    pushToGroup(lag, node, [round(at / 1e6, 1), highest - commitIndex]);
+    lag.getOrInsert(node, []).push([round(at / 1e6, 1), highest - commitIndex]);
   }
   return Object.fromEntries([...lag.keys()].sort().map((node) => [node, dropRedundantPoints(lag.get(node) ?? [])]));
 }

@@ -5,7 +5,6 @@ import { selectFaults } from '../../../diagnosis/faults/anomaly-faults.ts';
 import { findCaseBeforeFaults } from '../../../diagnosis/faults/before-faults.ts';
 import { type Need, needsPowerCut } from '../../../diagnosis/faults/needed.ts';
 import { callOfSite, fileOfSite, phaseOfSite, previousCallOfSite } from '../../../history/crash-sites.ts';
-import { groupBy } from '../../../history/lists.ts';
 import { blocksLinks, compactsLogs, dropsUnsynced, faultTraits, strikesRepeatedly } from '../../../nemesis/lookup.ts';
 import { joinWithAnd, pluralize, truncate } from '../../../runtime/text.ts';
 import { formatTime } from '../../times.ts';
@@ -49,7 +48,7 @@ export function describeBlame({ data, anomaly, blame, faults }: SentenceContext)
 /** "no fault", "a kill at a sync of wal-#.log", "2 kills and a partition". */
 export function describeNeeds({ needs }: Pick<Blame, 'needs'>): string {
   const sitesFirst = needs.toSorted((a, b) => Number(a.site === undefined) - Number(b.site === undefined));
-  const phrases = [...groupBy(sitesFirst, ({ kind, site }) => `${kind} ${site}`).values()].map((same) => {
+  const phrases = [...Map.groupBy(sitesFirst, ({ kind, site }) => `${kind} ${site}`).values()].map((same) => {
     const need = same[0] as Need;
     return describeNeed(need, same.length, sitesFirst.find(({ kind }) => kind === need.kind) !== need);
   });

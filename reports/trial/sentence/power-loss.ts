@@ -11,7 +11,6 @@ import { choosePowerCut, findKillBeforeSync } from '../../../diagnosis/faults/po
 import { undidMissedValue } from '../../../diagnosis/io/diagnose-events.ts';
 import { findDroppedCopies } from '../../../diagnosis/io/dropped-copies.ts';
 import { listFailingNodes } from '../../../diagnosis/record.ts';
-import { groupBy } from '../../../history/lists.ts';
 import type { FaultRecord, PowerCut } from '../../../history/trial-records.ts';
 import { dropsUnsynced } from '../../../nemesis/lookup.ts';
 import { joinWithAnd, pluralize } from '../../../runtime/text.ts';
@@ -46,7 +45,7 @@ export function describePowerLoss(data: TrialData): string[] {
   if (cut === undefined) return [];
   const opening = `The power cut at ${formatTime(cut.startedAt)} dropped unsynced data`;
   if (copies.length > 0) {
-    const byFile = groupBy(
+    const byFile = Map.groupBy(
       copies.filter(({ stop }) => stop.index === cut.index),
       ({ file }) => formatPath(file),
     );
@@ -96,7 +95,7 @@ interface NodeLoss {
 
 /** Nodes that lost the same share a clause. */
 function listLosses(losses: readonly NodeLoss[]): string {
-  return [...groupBy(losses, ({ what }) => what)]
+  return [...Map.groupBy(losses, ({ what }) => what)]
     .slice(0, NAMED_MAX)
     .map(([what, same]) => `${joinWithAnd(same.map(({ node }) => node))} lost ${what}`)
     .join('; ');

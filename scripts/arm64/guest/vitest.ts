@@ -7,6 +7,15 @@ import { format } from 'node:util';
 
 export { expect } from 'vitest';
 
+// The guest's Node 24 lacks these two.
+Map.prototype.getOrInsert ??= function (key, value) {
+  return this.getOrInsertComputed(key, () => value);
+};
+Map.prototype.getOrInsertComputed ??= function (key, compute) {
+  if (!this.has(key)) this.set(key, compute(key));
+  return this.get(key);
+};
+
 type Action = (...row: unknown[]) => unknown;
 
 interface Suite {

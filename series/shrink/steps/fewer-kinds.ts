@@ -1,6 +1,5 @@
 /** Removes whole kinds of fault. Most kinds play no part in a failure, and one candidate removes many faults. */
 
-import { groupBy } from '../../../history/lists.ts';
 import type { ScheduledFault } from '../../../nemesis/scheduling/schedule.ts';
 import type { CompleteSpec } from '../../../trial/spec/schema.ts';
 import { trimToFaults } from '../../schedules.ts';
@@ -8,7 +7,7 @@ import type { FailingRun } from './step.ts';
 
 /** In the order of each kind's first fault. "kill:cache" is a kill. */
 export const groupByKind = (faults: readonly ScheduledFault[]): ScheduledFault[][] => [
-  ...groupBy(faults, ({ kind }) => kind.split(':')[0]).values(),
+  ...Map.groupBy(faults, ({ kind }) => kind.split(':')[0]).values(),
 ];
 
 /** The trial without one kind, the most frequent kind first. */

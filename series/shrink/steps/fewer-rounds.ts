@@ -6,7 +6,6 @@
  * need either: certain calls, or an election that now takes longer.
  */
 
-import { groupBy } from '../../../history/lists.ts';
 import { MS } from '../../../history/time-units.ts';
 import { crashPointOf, withCrashPoint } from '../../../nemesis/crash-point.ts';
 import { compactsLogs, crashesNodes } from '../../../nemesis/lookup.ts';
@@ -95,7 +94,7 @@ function selectFaultsOnDisk({ faults, proof: { node, fromNs, toNs } }: FailingRu
 function listSuspects({ spec, calls, faults, proof }: FailingRun): Record<'likely' | 'wider', FrozenFault[][]> {
   const numberOf = ({ index }: FrozenFault): number | undefined => spec.schedule[index]?.round?.number;
   const rounds = [
-    ...groupBy(
+    ...Map.groupBy(
       faults.filter((fault) => numberOf(fault) !== undefined),
       numberOf,
     ).values(),

@@ -4,7 +4,6 @@
  */
 
 import { callOfSite, fileOfSite, isSendSite, phaseOfSite, previousCallOfSite } from '../../../history/crash-sites.ts';
-import { groupBy } from '../../../history/lists.ts';
 import { MS } from '../../../history/time-units.ts';
 import { crashPointOf, withCrashPoint } from '../../../nemesis/crash-point.ts';
 import {
@@ -57,7 +56,7 @@ export function proposeWithoutEach(failing: FailingRun): CompleteSpec[] {
   const { spec } = failing;
   const { schedule } = spec;
   const sorted = schedule.toSorted((a, b) => compareCauses(causeOfKind(b.kind), causeOfKind(a.kind)));
-  const groups = [...groupBy(sorted, (fault) => (schedule.length > SINGLED_OUT_MAX ? fault.kind : fault)).values()];
+  const groups = [...Map.groupBy(sorted, (fault) => (schedule.length > SINGLED_OUT_MAX ? fault.kind : fault)).values()];
   const smaller = groups.map((removed) =>
     withSchedule(
       spec,

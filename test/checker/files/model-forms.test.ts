@@ -12,7 +12,6 @@ import { replaceInAnswer, replaceInArgument } from '../../../history/declaration
 import { isSetWrite, isTransaction, storesValue } from '../../../history/declarations/questions.ts';
 import { FUNCTIONS } from '../../../history/formats/dialect/vocabulary.ts';
 import { formatEdn } from '../../../history/formats/writers/edn-text.ts';
-import { groupBy } from '../../../history/lists.ts';
 import { isRecord, type Json, type Operation } from '../../../history/operation.ts';
 import { scratchDirectory } from '../../history/scratch.ts';
 import { seriesLength } from '../../series-length.ts';
@@ -73,8 +72,8 @@ const FORMS: { readonly [form: string]: (history: readonly Operation[]) => strin
   keywords: (history) => [toEdn(history)],
   'integer keys': (history) => [toJson(history.map(withIntegerKeys))],
   'null for nothing': (history) => [toJson(history.map(withNullForNothing))],
-  'a file for each client': (history) => [...groupBy(history, ({ process }) => process).values()].map(toJson),
-  'a file for each function': (history) => [...groupBy(history, ({ f }) => f).values()].map(toJson),
+  'a file for each client': (history) => [...Map.groupBy(history, ({ process }) => process).values()].map(toJson),
+  'a file for each function': (history) => [...Map.groupBy(history, ({ f }) => f).values()].map(toJson),
 };
 
 async function checkTexts(texts: readonly string[], options: FileCheckOptions): Promise<string> {

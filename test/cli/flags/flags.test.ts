@@ -2,7 +2,6 @@ import { readFileSync } from 'node:fs';
 import { expect, it } from 'vitest';
 import { DeprecatedOption } from '../../../cli/flags/deprecated.ts';
 import { buildProgram, listCommands } from '../../../cli/main.ts';
-import { groupBy } from '../../../history/lists.ts';
 import { formatCommandsPage, listFlags, refreshOldSpellings } from '../../../scripts/manual/commands.ts';
 import { ordealInProcess } from '../in-process.ts';
 
@@ -61,7 +60,7 @@ const help = async (...words: readonly string[]) => (await ordealInProcess('.', 
 
 it('a flag that several commands show takes one kind of value, and has one stated meaning', () => {
   const visible = flags.map(({ option }) => option).filter(({ hidden }) => !hidden);
-  const shared = [...groupBy(visible, (option) => option.name()).values()].filter(({ length }) => length > 1);
+  const shared = [...Map.groupBy(visible, (option) => option.name()).values()].filter(({ length }) => length > 1);
   const spellings = shared.map((options) => [...new Set(options.map((option) => option.flags))].join(' or '));
   expect(spellings.sort()).toEqual(Object.keys(SHARED_FLAGS).sort());
 });

@@ -1,7 +1,6 @@
 /** Compares the roles that Ordeal shows with those in the store's journal, at every answer of every stored trial. */
 
 import { buildNodeSpans, type NodeSpan } from '../../../diagnosis/nodes/timeline.ts';
-import { groupBy } from '../../../history/lists.ts';
 import { endTimeOf, type Operation } from '../../../history/operation.ts';
 import { describeNodeState } from '../../../reports/trial/nodes/describe.ts';
 import type { Run, StoredTrial } from '../run-case.ts';
@@ -48,7 +47,7 @@ function findUntrueSpan(trial: StoredTrial, journals: readonly Journal[]): strin
 }
 
 function compareWithJournal(operations: readonly Operation[], spans: readonly NodeSpan[], journal: Journal) {
-  const answersByIdentity = groupBy(journal, identify);
+  const answersByIdentity = Map.groupBy(journal, identify);
   const problems = operations.flatMap((operation) => {
     const answers = answersByIdentity.get(identify(operation));
     const during = spans.filter(({ from, to }) => from <= endTimeOf(operation) && to >= operation.invokedAt);

@@ -1,5 +1,4 @@
 import { describe, expect, it } from 'vitest';
-import { groupBy } from '../../../history/lists.ts';
 import { MS } from '../../../history/time-units.ts';
 import { crashPointOf } from '../../../nemesis/crash-point.ts';
 import { isRoundStep } from '../../../nemesis/scheduling/schedule.ts';
@@ -28,7 +27,7 @@ describe.each([SERVERS, PROCESSES])('the rounds of a hunt of $kind', (where) => 
     const specs = drawSpecs(where, { sizes: [nodes] }, 12);
     expect(specs.length).toBeGreaterThan(1);
     for (const { schedule, timeMs } of specs) {
-      const rounds = [...groupBy(schedule, ({ round }) => round?.number).values()];
+      const rounds = [...Map.groupBy(schedule, ({ round }) => round?.number).values()];
       for (const [index, steps] of rounds.entries()) {
         expect(Math.max(...steps.map(endOf))).toBeLessThan(rounds[index + 1]?.[0]?.at ?? timeMs * MS);
         expect(steps.filter(({ durationNs }) => durationNs === 0)).toEqual([]);

@@ -3,7 +3,6 @@
  * conditions are strict, because even a correct Raft may stall behind a one-way partition or a slow disk.
  */
 
-import { groupBy } from '../../../history/lists.ts';
 import type { FaultRecord } from '../../../history/trial-records.ts';
 import { blocksLinks, resizesCluster, stopsNodes } from '../../../nemesis/lookup.ts';
 import type { LostNodes } from '../../../nemesis/lost-nodes.ts';
@@ -59,7 +58,7 @@ function hasQuorums(context: MajorityContext, members: readonly NodeId[], health
   const { world, operator } = context;
   const isHealthy = (node: NodeId): boolean => healthy.includes(node);
   const mayLead = (node: NodeId): boolean => operator.mayLead?.(node) ?? true;
-  return [...groupBy(members, (node) => operator.groupOf?.(node)).values()].every((group) => {
+  return [...Map.groupBy(members, (node) => operator.groupOf?.(node)).values()].every((group) => {
     // Beside a role that elects a leader, one that does not may have no replicas.
     if (members.some(mayLead) && !group.some(mayLead)) return group.every(isHealthy);
     const reported = group

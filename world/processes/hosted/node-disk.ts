@@ -10,7 +10,6 @@
 
 import fs from 'node:fs';
 import path from 'node:path';
-import { pushToGroup } from '../../../history/lists.ts';
 import { MS } from '../../../history/time-units.ts';
 import { IS_WINDOWS } from '../../../runtime/platform.ts';
 import { copyBytes, type HostDisk } from '../../host.ts';
@@ -108,7 +107,7 @@ export class NodeDisk implements HostDisk {
   }
 
   append(name: string, bytes: Uint8Array): void {
-    pushToGroup(this.#appended, name, copyBytes(bytes));
+    this.#appended.getOrInsert(name, []).push(copyBytes(bytes));
   }
 
   sync(name: string, done: () => void): void {

@@ -7,7 +7,6 @@
 
 import { execFileSync } from 'node:child_process';
 import { existsSync, readdirSync, readFileSync } from 'node:fs';
-import { pushToGroup } from '../../../history/lists.ts';
 import { IS_WINDOWS, whyPlatformLacks } from '../../../runtime/platform.ts';
 import { killTree } from '../../../runtime/process/windows-processes.ts';
 
@@ -169,7 +168,7 @@ function createPsChildFinder(): (pid: number) => readonly number[] {
   for (const line of ps('-A', '-o', 'pid=,ppid=').split('\n')) {
     const [pid, parent] = line.trim().split(/\s+/).map(Number);
     if (pid === undefined || parent === undefined) continue;
-    pushToGroup(children, parent, pid);
+    children.getOrInsert(parent, []).push(pid);
   }
   return (pid) => children.get(pid) ?? [];
 }

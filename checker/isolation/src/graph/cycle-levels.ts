@@ -18,7 +18,6 @@ import {
   type Strength,
   type StrengthBound,
 } from '../levels/levels.ts';
-import { pushToGroup } from '../lists.ts';
 import { type Edges, KINDS_END, LINK, PROCESS, REALTIME, RW, WR, WW } from './edges.ts';
 import { findComponents } from './graph.ts';
 import { buildLevelGraph, type CycleLevel, hasCycleThrough } from './level-graph.ts';
@@ -159,8 +158,8 @@ const collectOverwrittenVersions = (edges: Edges): OverwrittenVersions => {
     const kind = edges.kinds.values[edge]!;
     const source = edges.sources.values[edge]!;
     const target = edges.targets.values[edge]!;
-    if (kind === RW) pushToGroup(readersOf, target, source);
-    else if (kind === LINK) pushToGroup(links, source, target);
+    if (kind === RW) readersOf.getOrInsert(target, []).push(source);
+    else if (kind === LINK) links.getOrInsert(source, []).push(target);
   }
   const targets = [...readersOf.keys()];
   return {

@@ -9,7 +9,6 @@
  */
 
 import type { Budget } from '../budget.ts';
-import { pushToGroup } from '../lists.ts';
 import { type Edges, LINK } from './edges.ts';
 import type { LevelGraph } from './level-graph.ts';
 
@@ -113,7 +112,7 @@ class ReturnPathSearch {
     for (let edge = 0; edge < edges.length; edge++)
       if (edges.kinds.values[edge] === LINK) {
         const source = edges.sources.values[edge]!;
-        pushToGroup(this.links, source, edges.targets.values[edge]!);
+        this.links.getOrInsert(source, []).push(edges.targets.values[edge]!);
       }
   }
 

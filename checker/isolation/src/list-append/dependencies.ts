@@ -15,7 +15,6 @@ import { groupItems } from '../graph/groups.ts';
 import { addTimeEdges } from '../graph/time-edges.ts';
 import type { TransactionHistory } from '../history/history.ts';
 import type { WriteIndex } from '../history/write-index.ts';
-import { pushToGroup } from '../lists.ts';
 import { decideLevel } from '../write-order/decide.ts';
 import type { Polygraph } from '../write-order/polygraph.ts';
 import { removeAbortedElements } from './dirty-lists.ts';
@@ -80,7 +79,7 @@ const buildUnreadPolygraph = (
   for (const writers of unread.writers.values()) {
     const byComponent = new Map<number, number[]>();
     for (const writer of writers)
-      if (subgraphNodeOf[writer]! >= 0) pushToGroup(byComponent, componentOf[writer]!, subgraphNodeOf[writer]!);
+      if (subgraphNodeOf[writer]! >= 0) byComponent.getOrInsert(componentOf[writer]!, []).push(subgraphNodeOf[writer]!);
     for (const group of byComponent.values()) if (group.length > 1) groups.push(group);
   }
   return groups.length === 0 ? null : buildPolygraph(edges, groups);

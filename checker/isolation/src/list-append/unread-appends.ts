@@ -7,7 +7,6 @@
 import { type Edges, WW } from '../graph/edges.ts';
 import { addRwEdges } from '../graph/rw-edges.ts';
 import { type TransactionHistory, WRITE } from '../history/history.ts';
-import { pushToGroup } from '../lists.ts';
 import type { ListVersions } from './versions.ts';
 
 export class UnreadAppends {
@@ -40,7 +39,7 @@ export class UnreadAppends {
 
   recordFullRead(transaction: number, key: number): void {
     if (!this.writers.has(key)) return;
-    pushToGroup(this.readers, key, transaction);
+    this.readers.getOrInsert(key, []).push(transaction);
   }
 
   addRwEdges(): void {

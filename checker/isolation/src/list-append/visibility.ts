@@ -14,7 +14,7 @@ import { Edges, PROCESS, REALTIME, WR, WW } from '../graph/edges.ts';
 import { makeSessionsTransitive } from '../graph/session-edges.ts';
 import { type TransactionHistory, WRITE } from '../history/history.ts';
 import type { WriteIndex } from '../history/write-index.ts';
-import { countLeading, pushToGroup } from '../lists.ts';
+import { countLeading } from '../lists.ts';
 import { scanTransactions } from './edges.ts';
 import type { ListVersions } from './versions.ts';
 
@@ -50,8 +50,7 @@ export const buildListVisibility = (
       if (step < 0 || isCommitted[writes.transactionOf[step]!] === 0) continue;
       const writer = subgraphNodeOf[writes.transactionOf[step]!]!;
       if (writer < 0) continue;
-      const writers = writersOf.get(key) ?? [];
-      if (writers.length === 0) writersOf.set(key, writers);
+      const writers = writersOf.getOrInsert(key, []);
       const prefixNode = edges.addHelperNode();
       edges.add(writer, prefixNode, WR);
       const previous = writers.at(-1);
@@ -65,7 +64,7 @@ export const buildListVisibility = (
     if (subgraphNodeOf[transaction]! >= 0)
       for (let step = stepsFrom[transaction]!; step < stepsTo[transaction]!; step++)
         if (stepKind[step] === WRITE && listIndexOf[step]! < 0)
-          pushToGroup(unreadWritersOf, stepKey[step]!, subgraphNodeOf[transaction]!);
+          unreadWritersOf.getOrInsert(stepKey[step]!, []).push(subgraphNodeOf[transaction]!);
 
   /**
    * For each version (a key and a length): its readers, and the index in `writersOf` of the first element that they

@@ -46,7 +46,7 @@ export const findQueueOrder: OrderFinder = (spans, ids, empties) => {
       const covering = findCoveringValues(spans, ids, calls[index]! + 1, timeline.returns[index]!);
       return { witness: [index, ...covering.flatMap((id) => operationsOf(spans, id))] };
     }
-    byGap.set(gap, [...(byGap.get(gap) ?? []), index]);
+    byGap.getOrInsert(gap, []).push(index);
   }
   const cuts = Int32Array.from(byGap.keys()).sort();
   // Side k lies between the cuts k - 1 and k.

@@ -4,7 +4,6 @@
  * value before that reader ends. Transactions are identified by their index in `effects`.
  */
 
-import { pushToGroup } from '../../lists.ts';
 import { type Effect, NEVER_ENDED } from './effects.ts';
 
 /** Tracks the remaining readers of each value, and the writers that could restore it in time. */
@@ -114,9 +113,8 @@ export class OmittedWriters {
       for (let index = 0; index < effect.writes.length; index += 2) {
         const key = effect.writes[index]!;
         const value = effect.writes[index + 1]!;
-        const byValue = this.writers.get(key) ?? new Map<number, Effect[]>();
-        this.writers.set(key, byValue);
-        pushToGroup(byValue, value, effect);
+        const byValue = this.writers.getOrInsertComputed(key, () => new Map());
+        byValue.getOrInsert(value, []).push(effect);
       }
   }
 

@@ -4,7 +4,6 @@
  */
 
 import { FAIL, INFO, OK, READ, type TransactionHistory, WRITE } from '../../history/history.ts';
-import { pushToGroup } from '../../lists.ts';
 
 /** The `end` of a transaction with an unknown outcome. */
 export const NEVER_ENDED = Number.MAX_SAFE_INTEGER;
@@ -75,7 +74,7 @@ export const partitionBySharedKeys = (effects: readonly Effect[], keyCount: numb
   for (const effect of effects) {
     const [key] = keysOf(effect);
     const root = key === undefined ? -1 : rootOf(key);
-    pushToGroup(parts, root, effect);
+    parts.getOrInsert(root, []).push(effect);
   }
   return [...parts.values()];
 };

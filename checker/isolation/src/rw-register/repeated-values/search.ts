@@ -8,7 +8,6 @@ import type { Budget } from '../../budget.ts';
 import type { Certificate } from '../../certificate/certificate.ts';
 import { FAIL, type TransactionHistory, WRITE } from '../../history/history.ts';
 import { STRONG } from '../../levels/levels.ts';
-import { pushToGroup } from '../../lists.ts';
 import { AwaitedValues, OmittedWriters } from './awaited-values.ts';
 import { computeEffects, type Effect, keysOf, NEVER_ENDED, partitionBySharedKeys } from './effects.ts';
 
@@ -126,7 +125,7 @@ interface CoreInRegisters {
  */
 const findCoreInProjections = (part: readonly Effect[], initial: number, budget: Budget): CoreInRegisters | null => {
   const byKey = new Map<number, Effect[]>();
-  for (const effect of part) for (const key of keysOf(effect)) pushToGroup(byKey, key, effect);
+  for (const effect of part) for (const key of keysOf(effect)) byKey.getOrInsert(key, []).push(effect);
   const findCoreOnKeys = (keys: readonly number[], effects: readonly Effect[]): CoreInRegisters | null => {
     const projected = effects.map(
       (effect): Effect => ({
