@@ -88,37 +88,24 @@ async function runCompare(names: readonly string[], flags: CompareFlags): Promis
   for (const spec of specs) requireHostSupport(spec);
   const [first] = specs as [CompleteSpec];
   const { seed, workload, nodes, clients, timeMs } = first;
-  const database = openResultsDatabase(flags.store, 'write');
-  try {
-    const { tally, trials } = await withInterruptibleRunner({ showsOutput: true }, (runner, signal) =>
-      runTrials(names, specs, flags, { runner, signal, store: database }),
-    );
-    const violations = listViolations(tally, flags.store);
-    if (tally.interrupted || trials.length === 0) {
-      for (const violation of violations) printStderr(formatResult(violation, flags));
-      return tally.exitCode;
-    }
-    const pagePath = path.join(database.directory, 'reports', `compare-${trials[0]?.trial}.html`);
-    const config = flags.config === undefined ? [] : ['--config', flags.config];
-    const command = ordealCommand(
-      'compare',
-      ...names,
-      ...formatFlags(fields),
-      ...config,
-      ...buildStoreArgs(flags.store),
-    );
-    const workloadInfo = { name: workload, summary: workloadOf(first).summary };
-    writeFileSync(
-      pagePath,
-      renderComparison({ trials, seed, nodes, clients, timeMs, workload: workloadInfo, command }),
-    );
-    if (flags.json)
-      printJson({ ...buildComparisonJson(trials, pagePath, seed, workload), gaps: textsOf(tally.gaps.all) });
-    else print(formatResult(buildComparisonResult(trials, violations, tally.gaps.all, pagePath), flags));
+  using database = openResultsDatabase(flags.store, 'write');
+  const { tally, trials } = await withInterruptibleRunner({ showsOutput: true }, (runner, signal) =>
+    runTrials(names, specs, flags, { runner, signal, store: database }),
+  );
+  const violations = listViolations(tally, flags.store);
+  if (tally.interrupted || trials.length === 0) {
+    for (const violation of violations) printStderr(formatResult(violation, flags));
     return tally.exitCode;
-  } finally {
-    database.close();
   }
+  const pagePath = path.join(database.directory, 'reports', `compare-${trials[0]?.trial}.html`);
+  const config = flags.config === undefined ? [] : ['--config', flags.config];
+  const command = ordealCommand('compare', ...names, ...formatFlags(fields), ...config, ...buildStoreArgs(flags.store));
+  const workloadInfo = { name: workload, summary: workloadOf(first).summary };
+  writeFileSync(pagePath, renderComparison({ trials, seed, nodes, clients, timeMs, workload: workloadInfo, command }));
+  if (flags.json)
+    printJson({ ...buildComparisonJson(trials, pagePath, seed, workload), gaps: textsOf(tally.gaps.all) });
+  else print(formatResult(buildComparisonResult(trials, violations, tally.gaps.all, pagePath), flags));
+  return tally.exitCode;
 }
 
 /** One trial at a time, because their latencies are compared. */

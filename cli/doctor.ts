@@ -5,9 +5,8 @@ import {
   closeSync,
   existsSync,
   fdatasyncSync,
-  mkdtempSync,
+  mkdtempDisposableSync,
   openSync,
-  rmSync,
   statfsSync,
   statSync,
   writeSync,
@@ -102,21 +101,17 @@ function checkLoopback(): Promise<CheckResult> {
 function checkDiskSync(resultsFolder: string): CheckResult {
   return runCheck('disk', () => {
     const existingFolder = findExistingAncestor(resultsFolder);
-    const directory = mkdtempSync(join(existingFolder, '.ordeal-doctor-'));
-    try {
-      const file = openSync(join(directory, 'probe'), 'w');
-      const startedAtNs = process.hrtime.bigint();
-      const rounds = 20;
-      for (let i = 0; i < rounds; i++) {
-        writeSync(file, 'x'.repeat(100));
-        fdatasyncSync(file);
-      }
-      closeSync(file);
-      const msPerSync = Number(process.hrtime.bigint() - startedAtNs) / 1e6 / rounds;
-      return `fdatasync takes ${msPerSync.toFixed(2)} ms in ${existingFolder}`;
-    } finally {
-      rmSync(directory, { recursive: true });
+    using directory = mkdtempDisposableSync(join(existingFolder, '.ordeal-doctor-'));
+    const file = openSync(join(directory.path, 'probe'), 'w');
+    const startedAtNs = process.hrtime.bigint();
+    const rounds = 20;
+    for (let i = 0; i < rounds; i++) {
+      writeSync(file, 'x'.repeat(100));
+      fdatasyncSync(file);
     }
+    closeSync(file);
+    const msPerSync = Number(process.hrtime.bigint() - startedAtNs) / 1e6 / rounds;
+    return `fdatasync takes ${msPerSync.toFixed(2)} ms in ${existingFolder}`;
   });
 }
 

@@ -44,25 +44,21 @@ export function createExportCommand(setExitCode: (exitCode: number) => void): Co
       const bundle = findBundle(reference);
       if (bundle !== null && flags.bundle !== undefined)
         throw new InputError(`--bundle: ${bundle} is a file already; copy it`);
-      const database = bundle === null ? openResultsDatabase(flags.store, 'read') : openBundle(bundle);
-      try {
-        const trial = database.getTrial(bundle === null ? reference : 'latest');
-        const change = describeHistoryChange(database, trial);
-        if (change !== null) printProblem(change);
-        if (flags.bundle !== undefined) {
-          const bytes = writeBundle(database, trial.id, flags.bundle);
-          printStderr(`${escapeToOneLine(flags.bundle)}: ${bytes} bytes\n`);
-          return;
-        }
-        if (write === undefined) return printSpec(trial);
-        const operations = [...database.readOperations(trial.id)];
-        // Escape control characters on a terminal; pipes get the history unchanged.
-        const { isTTY } = process.stdout;
-        for (const text of write(operations, buildExportedJudging(readJudgingForExport(trial), operations)))
-          if (!process.stdout.write(isTTY ? escapeInvisible(text) : text)) await once(process.stdout, 'drain');
-      } finally {
-        database.close();
+      using database = bundle === null ? openResultsDatabase(flags.store, 'read') : openBundle(bundle);
+      const trial = database.getTrial(bundle === null ? reference : 'latest');
+      const change = describeHistoryChange(database, trial);
+      if (change !== null) printProblem(change);
+      if (flags.bundle !== undefined) {
+        const bytes = writeBundle(database, trial.id, flags.bundle);
+        printStderr(`${escapeToOneLine(flags.bundle)}: ${bytes} bytes\n`);
+        return;
       }
+      if (write === undefined) return printSpec(trial);
+      const operations = [...database.readOperations(trial.id)];
+      // Escape control characters on a terminal; pipes get the history unchanged.
+      const { isTTY } = process.stdout;
+      for (const text of write(operations, buildExportedJudging(readJudgingForExport(trial), operations)))
+        if (!process.stdout.write(isTTY ? escapeInvisible(text) : text)) await once(process.stdout, 'drain');
     });
 }
 

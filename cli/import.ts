@@ -45,21 +45,17 @@ export function createImportCommand(setExitCode: (exitCode: number) => void): Co
       const checkerSettings = isHistory
         ? await resolveJudgeFlags(flags, columns === undefined ? {} : { columns })
         : null;
-      const database = isHistory ? openResultsDatabase(flags.store, 'write') : openDatabaseFor(flags.store, bundle);
-      try {
-        const trial =
-          checkerSettings === null
-            ? findOrImportTrial(database, bundle)
-            : await importHistory(database, file, { ...checkerSettings.importOptions, ...source }, 'import');
-        const { id, outcome } = trial;
-        const { reportPath: report } = writeReport(database, id);
-        print(flags.json ? `${JSON.stringify({ trial: id, outcome, report })}\n` : `${id}\n`);
-        if (!flags.json && outcome !== 'pass') printStderr(`its verdict is: ${outcome}\n`);
-        const notes = listNotes({ notes: historySourceOf(trial)?.notes, verdict: parseStoredVerdict(trial) });
-        for (const note of notes) printStderr(`note: ${escapeToOneLine(note)}\n`);
-      } finally {
-        database.close();
-      }
+      using database = isHistory ? openResultsDatabase(flags.store, 'write') : openDatabaseFor(flags.store, bundle);
+      const trial =
+        checkerSettings === null
+          ? findOrImportTrial(database, bundle)
+          : await importHistory(database, file, { ...checkerSettings.importOptions, ...source }, 'import');
+      const { id, outcome } = trial;
+      const { reportPath: report } = writeReport(database, id);
+      print(flags.json ? `${JSON.stringify({ trial: id, outcome, report })}\n` : `${id}\n`);
+      if (!flags.json && outcome !== 'pass') printStderr(`its verdict is: ${outcome}\n`);
+      const notes = listNotes({ notes: historySourceOf(trial)?.notes, verdict: parseStoredVerdict(trial) });
+      for (const note of notes) printStderr(`note: ${escapeToOneLine(note)}\n`);
       setExitCode(0);
     });
 }

@@ -67,12 +67,8 @@ export function createLogsCommand(setExitCode: (exitCode: number) => void): Comm
     .action(async (reference: string, flags: LogsFlags) => {
       const query = buildLogQuery(flags);
       const bundle = findBundle(reference);
-      const database = bundle === null ? openResultsDatabase(flags.store, 'read') : openBundle(bundle);
-      try {
-        await printLog(readTrialLog(database, database.getTrial(bundle === null ? reference : 'latest'), query));
-      } finally {
-        database.close();
-      }
+      using database = bundle === null ? openResultsDatabase(flags.store, 'read') : openBundle(bundle);
+      await printLog(readTrialLog(database, database.getTrial(bundle === null ? reference : 'latest'), query));
       setExitCode(0);
     });
 }

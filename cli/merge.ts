@@ -65,23 +65,19 @@ function runMerge(directories: readonly string[], flags: MergeFlags, onPrepared:
   const shards = readShards(directories, flags.shards ?? null);
   prepareOutputDirectory(flags.out);
   onPrepared();
-  const runLog = openNightlyRunLog(flags.store, 'write');
-  try {
-    const merged = mergeShards(shards, (date) => runLog.claimId(date), readUtcDate());
-    copyShardFiles(shards, flags.out);
-    const earlierRuns = runLog.list();
-    const nightlyRun = carryUnreplayedFailures(importViolations(merged, flags), earlierRuns, flags);
-    const page = startPublisher({
-      out: flags.out,
-      earlier: earlierRuns,
-      lookbackRuns: DEFAULT_LOOKBACK_RUNS,
-      runLog,
-    }).finish(nightlyRun);
-    printNightlyRun(page, flags);
-    return nightlyExitCodeOf(nightlyRun);
-  } finally {
-    runLog.close();
-  }
+  using runLog = openNightlyRunLog(flags.store, 'write');
+  const merged = mergeShards(shards, (date) => runLog.claimId(date), readUtcDate());
+  copyShardFiles(shards, flags.out);
+  const earlierRuns = runLog.list();
+  const nightlyRun = carryUnreplayedFailures(importViolations(merged, flags), earlierRuns, flags);
+  const page = startPublisher({
+    out: flags.out,
+    earlier: earlierRuns,
+    lookbackRuns: DEFAULT_LOOKBACK_RUNS,
+    runLog,
+  }).finish(nightlyRun);
+  printNightlyRun(page, flags);
+  return nightlyExitCodeOf(nightlyRun);
 }
 
 function parseShardCountFlag(text: string): number {

@@ -69,22 +69,18 @@ async function pruneTrials({
 }: PruneFlags): Promise<PruneResult> {
   // Open read-only first, so that a missing database is an error instead of being created.
   openResultsDatabase(directory, 'read').close();
-  const database = openResultsDatabase(directory, dryRun ? 'read' : 'write');
-  try {
-    const running = database.listAges().flatMap(({ id, state }) => (state === 'running' ? id : []));
-    const measureBytes = async () =>
-      Object.values(await measureResultsFolder(directory, running)).reduce((sum, bytes) => sum + bytes);
-    const bytesBefore = await measureBytes();
-    const plan = planPrune(database, { olderThanMs: olderThan, outcomes: outcome, lastExamples }, Date.now());
-    if (dryRun) return { dryRun, ...plan, bytesBefore, bytesAfter: bytesBefore };
-    discardTrials(
-      database,
-      plan.deleted.map(({ trial }) => trial),
-    );
-    return { dryRun, ...plan, bytesBefore, bytesAfter: await measureBytes() };
-  } finally {
-    database.close();
-  }
+  using database = openResultsDatabase(directory, dryRun ? 'read' : 'write');
+  const running = database.listAges().flatMap(({ id, state }) => (state === 'running' ? id : []));
+  const measureBytes = async () =>
+    Object.values(await measureResultsFolder(directory, running)).reduce((sum, bytes) => sum + bytes);
+  const bytesBefore = await measureBytes();
+  const plan = planPrune(database, { olderThanMs: olderThan, outcomes: outcome, lastExamples }, Date.now());
+  if (dryRun) return { dryRun, ...plan, bytesBefore, bytesAfter: bytesBefore };
+  discardTrials(
+    database,
+    plan.deleted.map(({ trial }) => trial),
+  );
+  return { dryRun, ...plan, bytesBefore, bytesAfter: await measureBytes() };
 }
 
 function formatPruneResult({ dryRun, deleted, kept, bytesBefore, bytesAfter }: PruneResult): string {

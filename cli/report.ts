@@ -32,30 +32,26 @@ export function createReportCommand(setExitCode: (exitCode: number) => void): Co
       if (!FORMATS.includes(flags.format)) throw new InputError(describeUnknownName('format', flags.format, FORMATS));
       // Open read-only first, so that a missing database is an error instead of being created.
       openResultsDatabase(flags.store, 'read').close();
-      const database = openResultsDatabase(flags.store, 'write');
-      try {
-        const trial = database.getTrial(reference);
-        if (trial.state === 'running') throw new InputError(`trial ${trial.id} is still running`);
-        if (trial.verdict === null) {
-          const loaded = await loadTrial(database, trial);
-          for (const { text } of loaded.changes) printProblem(text);
-          await judgeRecord(database, loaded.trial);
-        }
-        if (flags.format === 'svg' || flags.format === 'md') {
-          print(renderCore(loadTrialData(database, trial.id), flags.format));
-          setExitCode(0);
-          return;
-        }
-        const { reportPath, reportError } = writeReport(database, trial.id);
-        if (reportPath === null) {
-          printProblem(`the report could not be rendered: ${reportError}`);
-          setExitCode(exitCodeOf('broken'));
-          return;
-        }
-        print(`${reportPath}\n`);
-        setExitCode(0);
-      } finally {
-        database.close();
+      using database = openResultsDatabase(flags.store, 'write');
+      const trial = database.getTrial(reference);
+      if (trial.state === 'running') throw new InputError(`trial ${trial.id} is still running`);
+      if (trial.verdict === null) {
+        const loaded = await loadTrial(database, trial);
+        for (const { text } of loaded.changes) printProblem(text);
+        await judgeRecord(database, loaded.trial);
       }
+      if (flags.format === 'svg' || flags.format === 'md') {
+        print(renderCore(loadTrialData(database, trial.id), flags.format));
+        setExitCode(0);
+        return;
+      }
+      const { reportPath, reportError } = writeReport(database, trial.id);
+      if (reportPath === null) {
+        printProblem(`the report could not be rendered: ${reportError}`);
+        setExitCode(exitCodeOf('broken'));
+        return;
+      }
+      print(`${reportPath}\n`);
+      setExitCode(0);
     });
 }

@@ -39,13 +39,9 @@ export function createShowCommand(setExitCode: (exitCode: number) => void): Comm
     .option('--operations', "print the trial's operations, one JSON object per line")
     .option('--json', 'one JSON object per trial')
     .action((reference: string | undefined, flags: ShowFlags) => {
-      const database = openResultsDatabase(flags.store, 'read');
-      try {
-        if (reference === undefined) printTrialList(database, flags);
-        else printTrialDetails(database, database.getTrial(reference), flags);
-      } finally {
-        database.close();
-      }
+      using database = openResultsDatabase(flags.store, 'read');
+      if (reference === undefined) printTrialList(database, flags);
+      else printTrialDetails(database, database.getTrial(reference), flags);
       setExitCode(0);
     });
 }

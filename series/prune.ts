@@ -62,17 +62,13 @@ export function planPrune(
 
 /** Maps the trial that nightly runs replay for each open violation to its title. They never replay another's trial. */
 function findReplayedTrials({ directory }: ResultsDatabase, failed: readonly string[]): [string, string][] {
-  const runLog = openNightlyRunLog(directory, 'read');
+  using runLog = openNightlyRunLog(directory, 'read');
   const stored = new Set(failed);
-  try {
-    return buildFailureHistories(runLog.list()).flatMap(({ fingerprint, occurrences, isGone }): [string, string][] => {
-      const examples = occurrences.toReversed().flatMap(({ items }) => rankExamples(items));
-      const trial = examples.find((item) => stored.has(item.trial ?? ''))?.trial;
-      return trial && !isGone && fingerprint.outcome === 'violation' ? [[trial, fingerprint.title]] : [];
-    });
-  } finally {
-    runLog.close();
-  }
+  return buildFailureHistories(runLog.list()).flatMap(({ fingerprint, occurrences, isGone }): [string, string][] => {
+    const examples = occurrences.toReversed().flatMap(({ items }) => rankExamples(items));
+    const trial = examples.find((item) => stored.has(item.trial ?? ''))?.trial;
+    return trial && !isGone && fingerprint.outcome === 'violation' ? [[trial, fingerprint.title]] : [];
+  });
 }
 
 /**

@@ -37,19 +37,15 @@ function prepareDatabase(directory: string): void {
 
 /** Adds the anomaly titles that lists show and filter by, which earlier versions did not store. */
 function backfillTitles(directory: string): void {
-  const database = openResultsDatabase(directory, 'write');
-  try {
-    for (const id of database.listUntitled()) {
-      try {
-        const title = listedTitle(database, database.getTrial(id));
-        if (title !== null) database.saveAnomaly(id, title);
-      } catch (error) {
-        // A trial that is damaged, or was deleted just now, must not keep the others from being served.
-        if (!(error instanceof StoreError)) throw error;
-      }
+  using database = openResultsDatabase(directory, 'write');
+  for (const id of database.listUntitled()) {
+    try {
+      const title = listedTitle(database, database.getTrial(id));
+      if (title !== null) database.saveAnomaly(id, title);
+    } catch (error) {
+      // A trial that is damaged, or was deleted just now, must not keep the others from being served.
+      if (!(error instanceof StoreError)) throw error;
     }
-  } finally {
-    database.close();
   }
 }
 

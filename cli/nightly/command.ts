@@ -119,12 +119,8 @@ export function createNightlyCommand(setExitCode: (exitCode: number) => void): C
 
 function readEarlierRuns(store: string): NightlyRun[] {
   if (!existsSync(join(store, DATABASE_FILE))) return [];
-  const runLog = openNightlyRunLog(store, 'read');
-  try {
-    return runLog.list();
-  } finally {
-    runLog.close();
-  }
+  using runLog = openNightlyRunLog(store, 'read');
+  return runLog.list();
 }
 
 async function runNightly(flags: NightlyFlags, onPrepared?: () => void): Promise<number> {
@@ -234,12 +230,8 @@ async function runNightly(flags: NightlyFlags, onPrepared?: () => void): Promise
 }
 
 function pruneOldPasses(directory: string, config: Config, nightlyRuns: Parameters<typeof deleteOldPasses>[1]): void {
-  const database = openResultsDatabase(directory, 'write');
-  try {
-    deleteOldPasses(database, nightlyRuns, config.memory.keepTrials);
-  } finally {
-    database.close();
-  }
+  using database = openResultsDatabase(directory, 'write');
+  deleteOldPasses(database, nightlyRuns, config.memory.keepTrials);
 }
 
 /** The plan's seeds depend on the date, not the time. */

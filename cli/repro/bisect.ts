@@ -48,39 +48,33 @@ export async function reproForBisect(reference: string, flags: BisectFlags): Pro
   const input = await resolveInput(first, flags);
   if (input.kind !== 'trial' && input.kind !== 'bundle')
     throw new InputError(`--bisect needs a trial or a bundle that failed, and ${reference} is a ${input.kind}`);
-  const database = openDatabaseFor(flags.store, input);
+  using database = openDatabaseFor(flags.store, input);
+  const trial = findOrImportTrial(database, input);
+  requireFailedCheck(database, trial);
+  const bundle = input.kind === 'bundle' ? input.file : undefined;
+  const printVerdict = (verdict: BisectVerdict): number => {
+    if (flags.json) printJson({ trial: trial.id, ...verdict });
+    else print(`${trial.id}: ${verdict.commit}: ${escapeToOneLine(verdict.why)}\n`);
+    if (verdict.commit === 'skip' && isMarkedGood()) throw new Error(UNCONFIRMED_GOOD_COMMIT);
+    return EXIT_CODES[verdict.commit];
+  };
+  let isBuilt: boolean;
   try {
-    const trial = findOrImportTrial(database, input);
-    requireFailedCheck(database, trial);
-    const bundle = input.kind === 'bundle' ? input.file : undefined;
-    const printVerdict = (verdict: BisectVerdict): number => {
-      if (flags.json) printJson({ trial: trial.id, ...verdict });
-      else print(`${trial.id}: ${verdict.commit}: ${escapeToOneLine(verdict.why)}\n`);
-      if (verdict.commit === 'skip' && isMarkedGood()) throw new Error(UNCONFIRMED_GOOD_COMMIT);
-      return EXIT_CODES[verdict.commit];
-    };
-    let isBuilt: boolean;
-    try {
-      isBuilt = await buildStore(flags, () => findLaterBuildCommand(flags.config));
-    } catch (error) {
-      return printVerdict(skipUnusableCommit(error));
-    }
-    const { tries, threads } = flags;
-    const line = createTimedStatusLine(process.stderr, flags);
-    const onProgress = (text: string, stage: string): void => line.show(() => text, flags.verbose ? text : stage);
-    return await withInterruptibleRunner({ max: threads, showsOutput: true }, async (runner, signal) => {
-      const verdict = await loadTrial(database, trial, flags)
-        .then((loaded) => (isBuilt ? loaded : requireFreshPrograms(loaded)))
-        .then((loaded) =>
-          runBisectStep(database, loaded, { runner, signal, bundle, tries, onProgress, atOnce: threads }),
-        )
-        .catch(skipUnusableCommit)
-        .finally(line.clear);
-      return signal.aborted ? EXIT_INTERRUPTED : printVerdict(verdict);
-    });
-  } finally {
-    database.close();
+    isBuilt = await buildStore(flags, () => findLaterBuildCommand(flags.config));
+  } catch (error) {
+    return printVerdict(skipUnusableCommit(error));
   }
+  const { tries, threads } = flags;
+  const line = createTimedStatusLine(process.stderr, flags);
+  const onProgress = (text: string, stage: string): void => line.show(() => text, flags.verbose ? text : stage);
+  return await withInterruptibleRunner({ max: threads, showsOutput: true }, async (runner, signal) => {
+    const verdict = await loadTrial(database, trial, flags)
+      .then((loaded) => (isBuilt ? loaded : requireFreshPrograms(loaded)))
+      .then((loaded) => runBisectStep(database, loaded, { runner, signal, bundle, tries, onProgress, atOnce: threads }))
+      .catch(skipUnusableCommit)
+      .finally(line.clear);
+    return signal.aborted ? EXIT_INTERRUPTED : printVerdict(verdict);
+  });
 }
 
 /** Throws InputError if the trial failed no check, or cannot be run again. */

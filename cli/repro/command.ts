@@ -163,32 +163,28 @@ async function reproduceInput(reference: string, flags: ReproFlags): Promise<num
   const input = await resolveInput(reference, flags);
   if (input.kind === 'history') return rejudgeFile(input.file, flags);
   const tally = new Tally();
-  const database = openDatabaseFor(flags.store, input);
-  try {
-    if (input.kind !== 'spec') {
-      const { trial, changes } = await loadTrial(database, findOrImportTrial(database, input), flags);
-      for (const { text } of changes) printProblem(text);
-      return await reproduceRecord(
-        database,
-        { trial, changes, tally, bundle: input.kind === 'bundle' ? input.file : undefined },
-        flags,
-      );
-    }
-    if (flags.debug) requireDebuggable(input.spec);
-    // A spec has no recorded run, so run it once to get a baseline for the reruns.
-    const line = createTimedStatusLine(process.stderr, flags);
-    line.show(() => 'a spec has no record: running it once as the baseline');
-    const baseline = await withInterruptibleRunner({ showsOutput: true }, (runner, signal) =>
-      runner.record(input.spec, { purpose: 'baseline', tally, store: database, signal }),
-    ).finally(line.clear);
-    const { id, interrupted } = baseline.stored;
-    if (interrupted) return EXIT_INTERRUPTED;
-    const entry = input.oracle ? { ...input.failure, oracle: input.oracle, spec: input.spec } : undefined;
-    const trial = { ...database.getTrial(id), definitions: input.spec.definitions };
-    return await reproduceRecord(database, { trial, changes: [], tally, entry }, flags);
-  } finally {
-    database.close();
+  using database = openDatabaseFor(flags.store, input);
+  if (input.kind !== 'spec') {
+    const { trial, changes } = await loadTrial(database, findOrImportTrial(database, input), flags);
+    for (const { text } of changes) printProblem(text);
+    return await reproduceRecord(
+      database,
+      { trial, changes, tally, bundle: input.kind === 'bundle' ? input.file : undefined },
+      flags,
+    );
   }
+  if (flags.debug) requireDebuggable(input.spec);
+  // A spec has no recorded run, so run it once to get a baseline for the reruns.
+  const line = createTimedStatusLine(process.stderr, flags);
+  line.show(() => 'a spec has no record: running it once as the baseline');
+  const baseline = await withInterruptibleRunner({ showsOutput: true }, (runner, signal) =>
+    runner.record(input.spec, { purpose: 'baseline', tally, store: database, signal }),
+  ).finally(line.clear);
+  const { id, interrupted } = baseline.stored;
+  if (interrupted) return EXIT_INTERRUPTED;
+  const entry = input.oracle ? { ...input.failure, oracle: input.oracle, spec: input.spec } : undefined;
+  const trial = { ...database.getTrial(id), definitions: input.spec.definitions };
+  return await reproduceRecord(database, { trial, changes: [], tally, entry }, flags);
 }
 
 /** A history file can be judged again, but not rerun. */

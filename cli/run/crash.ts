@@ -22,19 +22,15 @@ export function reportCrash(exitReason: string, note: StartedTrialNote | null): 
   const reason = explainProcessExit(exitReason);
   // The progress line is still open.
   if (process.stderr.isTTY) printStderr('\n');
-  const database = note && openResultsDatabase(note.store, 'write');
-  try {
-    const row = note && database?.getTrial(note.id);
-    // An addon may also crash while it is loaded, or as the process exits. A violation that was found stands.
-    if (!note || !database || !row || row.state === 'finished') {
-      printProblem(`broken: ${reason.text}`);
-      return exitCodeOf(row?.outcome === 'violation' ? 'violation' : 'broken');
-    }
-    const trial = endAsBroken(database, note.id, reason);
-    const flags = { ...note, ms: Date.now() - row.startedAt };
-    printTrial(trial, row.spec as unknown as CompleteSpec, loadTrialData(database, note.id), flags);
-    return exitCodeOf('broken');
-  } finally {
-    database?.close();
+  using database = note && openResultsDatabase(note.store, 'write');
+  const row = note && database?.getTrial(note.id);
+  // An addon may also crash while it is loaded, or as the process exits. A violation that was found stands.
+  if (!note || !database || !row || row.state === 'finished') {
+    printProblem(`broken: ${reason.text}`);
+    return exitCodeOf(row?.outcome === 'violation' ? 'violation' : 'broken');
   }
+  const trial = endAsBroken(database, note.id, reason);
+  const flags = { ...note, ms: Date.now() - row.startedAt };
+  printTrial(trial, row.spec as unknown as CompleteSpec, loadTrialData(database, note.id), flags);
+  return exitCodeOf('broken');
 }

@@ -77,21 +77,17 @@ async function loadBaseSpec(flags: SpecFlags): Promise<BaseSpec> {
 }
 
 async function loadRecordedSpec(reference: string, flags: SpecFlags): Promise<BaseSpec> {
-  const database = openResultsDatabase(flags.store, 'read');
-  try {
-    const recorded = database.getTrial(reference);
-    const { trial, changes } = await loadTrial(database, recorded, flags);
-    for (const { text } of changes) printProblem(text);
-    const fields: SpecFields = { ...storedFieldsOf(trial), definitions: trial.definitions };
-    if (!isSameName('system', trial.system ?? '', recorded.system ?? ''))
-      return { fields: dropUnknownOptions(fields, flags), isOtherSystem: true };
-    const { world = trial.world } = readSpecFlags(flags);
-    // In the same world, the faults should hit the nodes that they hit in the recorded trial.
-    if (fields.schedule && world === trial.world) fields.schedule = buildRerunSpec(database, trial).schedule;
-    return { fields };
-  } finally {
-    database.close();
-  }
+  using database = openResultsDatabase(flags.store, 'read');
+  const recorded = database.getTrial(reference);
+  const { trial, changes } = await loadTrial(database, recorded, flags);
+  for (const { text } of changes) printProblem(text);
+  const fields: SpecFields = { ...storedFieldsOf(trial), definitions: trial.definitions };
+  if (!isSameName('system', trial.system ?? '', recorded.system ?? ''))
+    return { fields: dropUnknownOptions(fields, flags), isOtherSystem: true };
+  const { world = trial.world } = readSpecFlags(flags);
+  // In the same world, the faults should hit the nodes that they hit in the recorded trial.
+  if (fields.schedule && world === trial.world) fields.schedule = buildRerunSpec(database, trial).schedule;
+  return { fields };
 }
 
 /** When a recorded spec runs on another system, drops the options that this system lacks, with a warning. */

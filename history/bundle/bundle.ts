@@ -137,12 +137,8 @@ function withBundle<T>(source: BundleSource, work: (bundled: ResultsDatabase, tr
       );
     }
     verifyBundledDatabase(join(directory, DATABASE_FILE), file);
-    const bundled = openResultsDatabase(directory, 'write');
-    try {
-      return work(bundled, bundled.getTrial('latest'));
-    } finally {
-      bundled.close();
-    }
+    using bundled = openResultsDatabase(directory, 'write');
+    return work(bundled, bundled.getTrial('latest'));
   });
 }
 

@@ -75,25 +75,21 @@ function verifyRecords(db: Database, directory: string, bundle: string): void {
     db.prepare('SELECT 1 FROM sqlite_master WHERE name = ?').get(table)
       ? db.prepare(`SELECT * FROM ${table}`).all()
       : [];
-  const bundled = openResultsDatabase(directory, 'read');
-  try {
-    verifyTable('trials', [trialKeysSchema, () => readRows('trials')], bundle);
-    verifyTable('trials', [trialRowSchema, () => bundled.listTrials()], bundle);
-    const { id } = bundled.getTrial('latest');
-    const checks: Record<(typeof PER_TRIAL_TABLES)[number], TableCheck> = {
-      operations: [operationSchema, () => bundled.readOperations(id)],
-      faults: [faultSchema, () => bundled.readFaults(id).map(toStoredFault)],
-      node_events: [nodeEventSchema, () => bundled.readNodeEvents(id)],
-      log_lines: [logLineSchema, () => bundled.streamLogLines(id)],
-      messages: [messageSchema, () => bundled.streamMessages(id)],
-      repro_counts: [reproCountSchema, () => readReproCounts(directory, id)],
-      source_lines: [z.array(z.number().min(0).nullable()).nullable(), () => [bundled.readSourceLines(id)]],
-      io_records: [ioRowSchema, () => readRows('io_records')],
-    };
-    for (const [table, check] of Object.entries(checks)) verifyTable(table, check, bundle);
-  } finally {
-    bundled.close();
-  }
+  using bundled = openResultsDatabase(directory, 'read');
+  verifyTable('trials', [trialKeysSchema, () => readRows('trials')], bundle);
+  verifyTable('trials', [trialRowSchema, () => bundled.listTrials()], bundle);
+  const { id } = bundled.getTrial('latest');
+  const checks: Record<(typeof PER_TRIAL_TABLES)[number], TableCheck> = {
+    operations: [operationSchema, () => bundled.readOperations(id)],
+    faults: [faultSchema, () => bundled.readFaults(id).map(toStoredFault)],
+    node_events: [nodeEventSchema, () => bundled.readNodeEvents(id)],
+    log_lines: [logLineSchema, () => bundled.streamLogLines(id)],
+    messages: [messageSchema, () => bundled.streamMessages(id)],
+    repro_counts: [reproCountSchema, () => readReproCounts(directory, id)],
+    source_lines: [z.array(z.number().min(0).nullable()).nullable(), () => [bundled.readSourceLines(id)]],
+    io_records: [ioRowSchema, () => readRows('io_records')],
+  };
+  for (const [table, check] of Object.entries(checks)) verifyTable(table, check, bundle);
 }
 
 function verifyTable(table: string, check: TableCheck, bundle: string): void {

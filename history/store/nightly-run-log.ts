@@ -87,6 +87,10 @@ export class NightlyRunLog {
     this.#db.close();
   }
 
+  [Symbol.dispose](): void {
+    this.close();
+  }
+
   #translateErrors<T>(work: () => T): T {
     try {
       return work();

@@ -12,12 +12,8 @@ export type ReproCount = Readonly<z.output<typeof reproCountSchema>>;
 
 /** Adds a count to a trial. Throws StoreError. */
 export function saveReproCount(directory: string, id: string, count: ReproCount): void {
-  const database = openResultsDatabase(directory, 'write');
-  try {
-    database.addReproCount(id, count);
-  } finally {
-    database.close();
-  }
+  using database = openResultsDatabase(directory, 'write');
+  database.addReproCount(id, count);
 }
 
 /** Reads a trial's reproduction counts, oldest first. Databases from earlier versions have none. Throws StoreError. */

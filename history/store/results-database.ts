@@ -468,6 +468,10 @@ export class ResultsDatabase {
     this.#db.close();
   }
 
+  [Symbol.dispose](): void {
+    this.close();
+  }
+
   /** Updates a trial's row durably, so that the verdict is on disk before any report is rendered. */
   #update(id: string, assignments: string, values: unknown[]): void {
     const number = this.#requireTrialNumber(id);

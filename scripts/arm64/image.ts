@@ -21,13 +21,9 @@ function ensureCached(name: string, make: (folder: string) => string): string {
   const file = path.join(CACHE, name);
   if (fs.existsSync(file)) return file;
   console.log(`making ${file}`);
-  const folder = fs.mkdtempSync(`${file}-`);
-  try {
-    fs.renameSync(make(folder), file);
-    return file;
-  } finally {
-    fs.rmSync(folder, { recursive: true, force: true });
-  }
+  using folder = fs.mkdtempDisposableSync(`${file}-`);
+  fs.renameSync(make(folder.path), file);
+  return file;
 }
 
 export function ensureKernel(release: string, name: string): string {

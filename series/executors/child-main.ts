@@ -51,27 +51,23 @@ async function runTask(
   signal: AbortSignal,
   emit: (event: TrialEvent) => void,
 ): Promise<TrialSummary> {
-  const database = openResultsDatabase(task.directory, 'write');
-  try {
-    if (!task.isScratch) return await runStored(spec, { ...task.settings, store: database, signal }, emit);
-    const emitUnrecorded = (event: TrialEvent): void =>
-      void (('began' in event || 'preflightError' in event || 'repeatedStart' in event) && emit(event));
-    const { failFast = true, examines } = task.settings;
-    const settings = {
-      store: database,
-      signal,
-      failFast,
-      examines,
-      report: false,
-      storesOnlyFailure: spec.timeMs <= IN_MEMORY_MS_MAX,
-    };
-    const { stored, ...trial } = await runStored(spec, settings, emitUnrecorded);
-    // An unknown outcome that comes from an interruption is not worth keeping.
-    const needsBundle = trial.outcome === 'unknown' ? !signal.aborted : ['violation', 'broken'].includes(trial.outcome);
-    return { ...trial, ...(needsBundle && { bundle: packBundle(database, stored.id).toString('base64') }) };
-  } finally {
-    database.close();
-  }
+  using database = openResultsDatabase(task.directory, 'write');
+  if (!task.isScratch) return await runStored(spec, { ...task.settings, store: database, signal }, emit);
+  const emitUnrecorded = (event: TrialEvent): void =>
+    void (('began' in event || 'preflightError' in event || 'repeatedStart' in event) && emit(event));
+  const { failFast = true, examines } = task.settings;
+  const settings = {
+    store: database,
+    signal,
+    failFast,
+    examines,
+    report: false,
+    storesOnlyFailure: spec.timeMs <= IN_MEMORY_MS_MAX,
+  };
+  const { stored, ...trial } = await runStored(spec, settings, emitUnrecorded);
+  // An unknown outcome that comes from an interruption is not worth keeping.
+  const needsBundle = trial.outcome === 'unknown' ? !signal.aborted : ['violation', 'broken'].includes(trial.outcome);
+  return { ...trial, ...(needsBundle && { bundle: packBundle(database, stored.id).toString('base64') }) };
 }
 
 async function listMethods(spec: CompleteSpec, directory: string): Promise<TrialSummary> {

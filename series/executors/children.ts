@@ -181,11 +181,7 @@ export class TrialProcessPool {
 }
 
 function bundleBrokenTrial(directory: string, id: string, reason: Reason): TrialSummary {
-  const scratch = openResultsDatabase(directory, 'write');
-  try {
-    const { stored: _, ...trial } = endAsBroken(scratch, id, reason);
-    return { ...trial, bundle: packBundle(scratch, id).toString('base64') };
-  } finally {
-    scratch.close();
-  }
+  using scratch = openResultsDatabase(directory, 'write');
+  const { stored: _, ...trial } = endAsBroken(scratch, id, reason);
+  return { ...trial, bundle: packBundle(scratch, id).toString('base64') };
 }

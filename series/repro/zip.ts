@@ -3,7 +3,7 @@
  * bundles are unpacked, as plain files in a temporary folder, so a link in the zip leads nowhere.
  */
 
-import { closeSync, createWriteStream, mkdirSync, mkdtempSync, openSync, readSync, rmSync, statSync } from 'node:fs';
+import { closeSync, createWriteStream, mkdirSync, mkdtempDisposableSync, openSync, readSync, statSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { pipeline } from 'node:stream/promises';
@@ -21,18 +21,16 @@ const UNPACKED_BYTES_MAX = 2 ** 30;
 export async function withZipUnpacked<T>(reference: string, act: (unpacked: string) => Promise<T>): Promise<T> {
   const [, file = reference, inner] = /^(.*?\.zip)[/\\](.+)$/i.exec(reference) ?? [];
   if (!isZip(file)) return act(reference);
-  const folder = mkdtempSync(path.join(tmpdir(), 'ordeal-zip-'));
+  using folder = mkdtempDisposableSync(path.join(tmpdir(), 'ordeal-zip-'));
   try {
-    const names = await unpack(file, folder).catch((error: Error) => {
+    const names = await unpack(file, folder.path).catch((error: Error) => {
       throw new InputError(`cannot unpack ${file}: ${error.message}`);
     });
-    return await act(path.join(folder, inner ?? chooseContent(file, names)));
+    return await act(path.join(folder.path, inner ?? chooseContent(file, names)));
   } catch (error) {
     // The folder will be gone when the user reads this.
-    if (error instanceof Error) error.message = error.message.replaceAll(folder, () => file);
+    if (error instanceof Error) error.message = error.message.replaceAll(folder.path, () => file);
     throw error;
-  } finally {
-    rmSync(folder, { recursive: true, force: true });
   }
 }
 

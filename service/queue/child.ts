@@ -26,16 +26,13 @@ type EmitEvent = (event: TrialEvent) => void;
 
 // If the service dies, this process exits without a grace period. The service marks unfinished jobs when it restarts.
 serveTasks<JobRequest, TrialEvent, TaskResult>(async (request, signal, emit) => {
-  let database: ResultsDatabase | undefined;
   try {
-    database = openResultsDatabase(request.store, 'write');
+    using database = openResultsDatabase(request.store, 'write');
     return await runTask(request, database, signal, emit);
   } catch (error) {
     const lackedRoom = isDiskFullError(error);
     if (!lackedRoom && !isUserFacing(error)) throw error;
     return { trial: null, outcome: null, error: (error as Error).message, interrupted: false, lackedRoom };
-  } finally {
-    database?.close();
   }
 }, 0);
 

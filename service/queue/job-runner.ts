@@ -292,12 +292,8 @@ export class JobRunner {
   #writeResults(work: (database: ResultsDatabase) => void): void {
     const { directory } = this.#parts.database;
     withReserve(directory, () => {
-      const writable = openResultsDatabase(directory, 'write');
-      try {
-        work(writable);
-      } finally {
-        writable.close();
-      }
+      using writable = openResultsDatabase(directory, 'write');
+      work(writable);
     });
   }
 

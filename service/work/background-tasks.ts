@@ -15,16 +15,13 @@ import { asVerdict } from '../../trial/stored.ts';
 import { describeStoredVerdict } from './describe-verdict.ts';
 
 function withDatabase<T>(directory: string, mode: 'read' | 'write', work: (database: ResultsDatabase) => T): T {
-  let database: ResultsDatabase | undefined;
   try {
-    database = openResultsDatabase(directory, mode);
+    using database = openResultsDatabase(directory, mode);
     return work(database);
   } catch (error) {
     // Between threads, an error keeps only its message, stack and cause.
     if (error instanceof StoreError) error.cause = { storeErrorCode: error.code };
     throw error;
-  } finally {
-    database?.close();
   }
 }
 

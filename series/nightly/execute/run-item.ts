@@ -4,7 +4,7 @@
  */
 
 import { because, reasonFor } from '../../../history/reasons/reason.ts';
-import { openResultsDatabase, type ResultsDatabase } from '../../../history/store/results-database.ts';
+import { openResultsDatabase } from '../../../history/store/results-database.ts';
 import { abortAfter } from '../../../runtime/abort-after.ts';
 import { formatRunCommand } from '../../../trial/spec/fields.ts';
 import type { CompleteSpec } from '../../../trial/spec/schema.ts';
@@ -29,9 +29,8 @@ import { buildFindResult, SHRINK_MS } from './hunt-finds.ts';
 
 /** Never rejects. Trials run in the runner's threads and child processes, so none can crash the nightly run. */
 export async function runPlanItem(item: PlanItem, options: Omit<ItemContext, 'store'>): Promise<ItemResult[]> {
-  let database: ResultsDatabase | undefined;
   try {
-    database = openResultsDatabase(options.paths.store, 'write');
+    using database = openResultsDatabase(options.paths.store, 'write');
     // A hunt enforces its own deadline.
     if (item.kind === 'hunt') return await runHuntItem(item, { ...options, store: database });
     const context = { ...options, store: database, signal: abortAfter(options.limitMs, options.signal) };
@@ -45,8 +44,6 @@ export async function runPlanItem(item: PlanItem, options: Omit<ItemContext, 'st
     return [isUnfinished ? { ...result, outcome: 'unknown', fingerprint: null } : result];
   } catch (error) {
     return [buildFailedResult(item, reasonFor(error), options.signal.aborted)];
-  } finally {
-    database?.close();
   }
 }
 

@@ -108,18 +108,14 @@ function importWorkerResult(
   const { packed, ...result } = decodePayload('result', payload, resultSchema);
   if (result.id !== item.id) throw new Error('the result belongs to another item');
   if (packed === undefined) return { ...result, trial: null, report: null, bundle: null };
-  const database = openResultsDatabase(paths.store, 'write');
-  try {
-    const kept = importTrialBundle(database, packed, { definitions });
-    const { sentence: _, ...localResult } = exportTrialResult(result, kept, {
-      store: database,
-      paths,
-      definitions,
-    });
-    return { ...result, ...localResult, outcome: result.outcome, fingerprint: result.fingerprint };
-  } finally {
-    database.close();
-  }
+  using database = openResultsDatabase(paths.store, 'write');
+  const kept = importTrialBundle(database, packed, { definitions });
+  const { sentence: _, ...localResult } = exportTrialResult(result, kept, {
+    store: database,
+    paths,
+    definitions,
+  });
+  return { ...result, ...localResult, outcome: result.outcome, fingerprint: result.fingerprint };
 }
 
 /** The workers run the batches. This machine stores and shrinks what they find. */

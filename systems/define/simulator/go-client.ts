@@ -40,15 +40,13 @@ export async function prepareGoClient(
 
 async function compile(client: ClientProgram, files: readonly string[], folder: string): Promise<Buffer | null> {
   const env = { ...process.env, ...resolvePrograms(client, folder)[0]?.environment };
-  const scratch = fs.mkdtempSync(path.join(tmpdir(), 'ordeal-client-'));
-  const output = path.join(scratch, 'client');
+  using scratch = fs.mkdtempDisposableSync(path.join(tmpdir(), 'ordeal-client-'));
+  const output = path.join(scratch.path, 'client');
   try {
     // Without real paths, the program is the same in every folder.
     await promisify(execFile)('go', ['build', '-trimpath', '-o', output, ...files], { cwd: folder, env });
     return fs.readFileSync(output);
   } catch {
     return null;
-  } finally {
-    fs.rmSync(scratch, { recursive: true, force: true });
   }
 }

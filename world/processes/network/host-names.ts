@@ -4,7 +4,7 @@
  */
 
 import { spawnSync } from 'node:child_process';
-import { chmodSync, existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { chmodSync, existsSync, mkdtempDisposableSync, readFileSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { CLIENTS_HOST, listHostEntries, NSSWITCH_HOSTS } from '../../hosts.ts';
@@ -46,16 +46,12 @@ function listIpv6Loopback(hostsFile: string): string[] {
 
 /** The mount keeps the new text alive after its temporary file is deleted. */
 function replaceFile(path: string, rewrite: (text: string) => string): void {
-  const folder = mkdtempSync(join(tmpdir(), 'ordeal-names-'));
-  try {
-    const file = join(folder, 'file');
-    writeFileSync(file, rewrite(readFileSync(path, 'utf8')));
-    // Servers that root starts often switch to another user.
-    chmodSync(file, 0o444);
-    mountOver(path, file);
-  } finally {
-    rmSync(folder, { recursive: true, force: true });
-  }
+  using folder = mkdtempDisposableSync(join(tmpdir(), 'ordeal-names-'));
+  const file = join(folder.path, 'file');
+  writeFileSync(file, rewrite(readFileSync(path, 'utf8')));
+  // Servers that root starts often switch to another user.
+  chmodSync(file, 0o444);
+  mountOver(path, file);
 }
 
 /** If `path` is a symbolic link, this covers the file that it leads to. */

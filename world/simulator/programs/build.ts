@@ -55,34 +55,30 @@ const isComplete = (folder: string): boolean => Object.values(binariesIn(folder)
 
 /** Builds in a folder of its own, because several trials may do so at once. */
 function compileTracer(sources: readonly string[], folder: string, isSanitized: boolean): void {
-  const stagingFolder = fs.mkdtempSync(`${folder}-`);
-  try {
-    const staged = binariesIn(stagingFolder);
-    const final = binariesIn(folder);
-    const vdso = path.join(sourceFolder(), 'time/vdso.c');
-    const linkerScript = path.join(sourceFolder(), 'time/vdso.lds');
-    const tracerSources = sources.filter((file) => file.endsWith('.c') && file !== vdso);
-    runCompiler('the tracer', [
-      '-std=gnu11',
-      ...(isSanitized ? SANITIZER_OPTIONS : []),
-      '-o',
-      staged.tracer,
-      ...tracerSources,
-    ]);
-    const linkerOptions = ['-T', linkerScript, '-Wl,--hash-style=both,-soname,linux-vdso.so.1,--build-id=none'];
-    runCompiler('the tracer', [
-      ...VDSO_OPTIONS,
-      ...(isSanitized ? WARNINGS_AS_ERRORS : []),
-      ...linkerOptions,
-      '-o',
-      staged.vdso,
-      vdso,
-    ]);
-    fs.mkdirSync(folder, { recursive: true });
-    for (const name of ['tracer', 'vdso'] as const) fs.renameSync(staged[name], final[name]);
-  } finally {
-    fs.rmSync(stagingFolder, { recursive: true, force: true });
-  }
+  using stagingFolder = fs.mkdtempDisposableSync(`${folder}-`);
+  const staged = binariesIn(stagingFolder.path);
+  const final = binariesIn(folder);
+  const vdso = path.join(sourceFolder(), 'time/vdso.c');
+  const linkerScript = path.join(sourceFolder(), 'time/vdso.lds');
+  const tracerSources = sources.filter((file) => file.endsWith('.c') && file !== vdso);
+  runCompiler('the tracer', [
+    '-std=gnu11',
+    ...(isSanitized ? SANITIZER_OPTIONS : []),
+    '-o',
+    staged.tracer,
+    ...tracerSources,
+  ]);
+  const linkerOptions = ['-T', linkerScript, '-Wl,--hash-style=both,-soname,linux-vdso.so.1,--build-id=none'];
+  runCompiler('the tracer', [
+    ...VDSO_OPTIONS,
+    ...(isSanitized ? WARNINGS_AS_ERRORS : []),
+    ...linkerOptions,
+    '-o',
+    staged.vdso,
+    vdso,
+  ]);
+  fs.mkdirSync(folder, { recursive: true });
+  for (const name of ['tracer', 'vdso'] as const) fs.renameSync(staged[name], final[name]);
 }
 
 let syscallMacros: string | undefined;

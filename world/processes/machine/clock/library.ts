@@ -42,19 +42,15 @@ const sourcePath = (name: string): string => path.join(ordealDirectory(), 'world
 
 /** Builds in a folder of its own, because several trials may do so at once. */
 function build(library: string): void {
-  const folder = fs.mkdtempSync(`${library}-`);
-  try {
-    const draft = path.join(folder, 'shift.so');
-    const program = path.join(folder, 'self-test');
-    compile('shift.c', draft, '-shared', '-fPIC');
-    compile('self-test.c', program);
-    const clock = new FakeClock(path.join(folder, 'clock'), draft);
-    for (const offsetMs of SELF_TEST_OFFSETS_MS) runSelfTest(program, clock, offsetMs);
-    fs.chmodSync(draft, 0o755);
-    fs.renameSync(draft, library);
-  } finally {
-    fs.rmSync(folder, { recursive: true, force: true });
-  }
+  using folder = fs.mkdtempDisposableSync(`${library}-`);
+  const draft = path.join(folder.path, 'shift.so');
+  const program = path.join(folder.path, 'self-test');
+  compile('shift.c', draft, '-shared', '-fPIC');
+  compile('self-test.c', program);
+  const clock = new FakeClock(path.join(folder.path, 'clock'), draft);
+  for (const offsetMs of SELF_TEST_OFFSETS_MS) runSelfTest(program, clock, offsetMs);
+  fs.chmodSync(draft, 0o755);
+  fs.renameSync(draft, library);
 }
 
 function compile(name: string, output: string, ...options: readonly string[]): void {
