@@ -1,6 +1,6 @@
 /**
- * Validation and hashing of JSON values. Values that `sameJson` finds equal have equal hashes. Objects are read by their
- * own keys only, so a key like `__proto__` is a key like any other.
+ * Validation and hashing of JSON values. Values that `sameJson` finds equal have equal hashes. Objects are read by
+ * their own keys only, so a key like `__proto__` is a key like any other.
  */
 
 import type { Json } from '../../history/operation.ts';

@@ -65,7 +65,7 @@ test.each([
 
 test.each([
   ['truncated', gzipSync(TABLE).subarray(0, -4)],
-  ['UTF-16 with a byte order mark', Buffer.from(TABLE, 'utf16le')],
+  ['UTF-16 with a byte order mark', Buffer.from('0 invoke read nil', 'utf16le')],
   ['a zip file', 'PK\x03\x04'],
   ['no closing quote', `${TABLE}write,"3`],
   ['no closing quote', `${TABLE}write,"a,5,6\nwrite,"b,7,8`],
