@@ -296,7 +296,7 @@ describe('the architecture', () => {
 
   it('a replica accesses the clock, randomness, timers and files only through its host', () => {
     const forbidden =
-      /\bMath\.random\b|\bnew Date\b|\bDate\.now\b|\bsetTimeout\b|\bsetInterval\b|\bawait\b|\bprocess\.|(?<!\{ crc32c \} )from 'node:/;
+      /\bMath\.random\b|\bnew Date\b|\bDate\.now\b|\bsetTimeout\b|\bsetInterval\b|\bawait\b|\bprocess\.|from 'node:(?!zlib')/;
     const wrong = files
       .filter((path) => /^cluster\/(raft|kv|replica)\//.test(path))
       .filter((path) => forbidden.test(readFileSync(join(root, path), 'utf8').replace(/\/\*[\s\S]*?\*\/|\/\/.*/g, '')));

@@ -13,7 +13,7 @@
  * as zeros, can be distinguished from bytes corrupted later: see judgeBatch.
  */
 
-import { crc32c } from 'node:zlib';
+import zlib from 'node:zlib';
 import type { Entry, HardState, SnapshotMeta } from '../raft/ready.ts';
 import type { RaftNodeId } from '../raft/types.ts';
 
@@ -74,8 +74,8 @@ export function encodeBatch(number: number, records: string): Uint8Array {
 export function writeHeader(batch: Uint8Array, number: number, end: number): void {
   writeHex(batch, 0, end - HEADER_BYTES);
   writeHex(batch, 8, number);
-  writeHex(batch, 16, crc32c(batch.subarray(HEADER_BYTES, end)));
-  writeHex(batch, 24, crc32c(batch.subarray(0, 24)));
+  writeHex(batch, 16, zlib.crc32c(batch.subarray(HEADER_BYTES, end)));
+  writeHex(batch, 24, zlib.crc32c(batch.subarray(0, 24)));
   batch[32] = 10;
 }
 
@@ -110,7 +110,7 @@ function readHeader(bytes: Uint8Array, at: number): Header | null {
   const length = readHex(bytes, at);
   const number = readHex(bytes, at + 8);
   const crc = readHex(bytes, at + 16);
-  if (length < 0 || number < 0 || crc < 0 || readHex(bytes, at + 24) !== crc32c(bytes.subarray(at, at + 24)))
+  if (length < 0 || number < 0 || crc < 0 || readHex(bytes, at + 24) !== zlib.crc32c(bytes.subarray(at, at + 24)))
     return null;
   return { length, number, crc };
 }
@@ -146,7 +146,7 @@ export function judgeBatch(bytes: Uint8Array, at: number, expected: number | nul
   const from = at + HEADER_BYTES;
   const end = from + header.length;
   if (end > bytes.length) return { kind: 'torn', reason: `batch ${header.number} is cut short` };
-  if (crc32c(bytes.subarray(from, end)) === header.crc) {
+  if (zlib.crc32c(bytes.subarray(from, end)) === header.crc) {
     return { kind: 'batch', number: header.number, records: decoder.decode(bytes.subarray(from, end)), end };
   }
   if (end < bytes.length) {
@@ -176,7 +176,7 @@ function findBatchAfter(bytes: Uint8Array, from: number): number | null {
     const header = readHeader(bytes, at);
     if (header === null) continue;
     const end = at + HEADER_BYTES + header.length;
-    if (end <= bytes.length && crc32c(bytes.subarray(at + HEADER_BYTES, end)) === header.crc) return at;
+    if (end <= bytes.length && zlib.crc32c(bytes.subarray(at + HEADER_BYTES, end)) === header.crc) return at;
   }
   return null;
 }
@@ -199,6 +199,6 @@ function showsMissingSector(bytes: Uint8Array, from: number, end: number, crc: n
   const changed = bytes.slice(from, end);
   return [0x20, 0x40].every((byte) => {
     changed[gapAt - from] = byte;
-    return crc32c(changed) !== crc;
+    return zlib.crc32c(changed) !== crc;
   });
 }
