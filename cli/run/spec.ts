@@ -3,9 +3,9 @@
  * an earlier trial, and flags override its fields.
  */
 
-import { readFileSync } from 'node:fs';
 import { isDeepStrictEqual } from 'node:util';
 import { openResultsDatabase } from '../../history/store/results-database.ts';
+import { readTextFile } from '../../runtime/text-file.ts';
 import { messageOf } from '../../runtime/user-code/user-results.ts';
 import { buildRerunSpec } from '../../series/repro/rerun-spec.ts';
 import { InputError } from '../../trial/input-error.ts';
@@ -73,21 +73,17 @@ async function loadBaseSpec(flags: SpecFlags): Promise<BaseSpec> {
 }
 
 async function loadRecordedSpec(reference: string, flags: SpecFlags): Promise<BaseSpec> {
-  const database = openResultsDatabase(flags.store, 'read');
-  try {
-    const recorded = database.getTrial(reference);
-    const { trial, changes } = await loadTrial(database, recorded, flags);
-    for (const { text } of changes) printProblem(text);
-    const fields: SpecFields = { ...(trial.spec as object), definitions: trial.definitions };
-    if (!isSameName('system', trial.system ?? '', recorded.system ?? ''))
-      return { fields: dropUnknownOptions(fields, flags), isOtherSystem: true };
-    const { world = trial.world } = readSpecFlags(flags);
-    // In the same world, the faults should hit the nodes that they hit in the recorded trial.
-    if (fields.schedule && world === trial.world) fields.schedule = buildRerunSpec(database, trial).schedule;
-    return { fields };
-  } finally {
-    database.close();
-  }
+  using database = openResultsDatabase(flags.store, 'read');
+  const recorded = database.getTrial(reference);
+  const { trial, changes } = await loadTrial(database, recorded, flags);
+  for (const { text } of changes) printProblem(text);
+  const fields: SpecFields = { ...(trial.spec as object), definitions: trial.definitions };
+  if (!isSameName('system', trial.system ?? '', recorded.system ?? ''))
+    return { fields: dropUnknownOptions(fields, flags), isOtherSystem: true };
+  const { world = trial.world } = readSpecFlags(flags);
+  // In the same world, the faults should hit the nodes that they hit in the recorded trial.
+  if (fields.schedule && world === trial.world) fields.schedule = buildRerunSpec(database, trial).schedule;
+  return { fields };
 }
 
 /** When a recorded spec runs on another system, drops the options that this system lacks, with a warning. */
@@ -104,7 +100,7 @@ function dropUnknownOptions(fields: SpecFields, { set = {} }: SpecFlags): SpecFi
 function readSpecFile(path: string): object {
   let text: string;
   try {
-    text = readFileSync(path, 'utf8').trim();
+    text = readTextFile(path).trim();
   } catch (error) {
     const isMissing = (error as NodeJS.ErrnoException).code === 'ENOENT';
     throw new InputError(`cannot read the spec ${path}: ${isMissing ? 'there is no such file' : messageOf(error)}`);

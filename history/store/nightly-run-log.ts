@@ -84,6 +84,10 @@ export class NightlyRunLog {
     this.#db.close();
   }
 
+  [Symbol.dispose](): void {
+    this.close();
+  }
+
   #parse(id: string, record: string): NightlyRun {
     const { data, error } = storedNightlyRunSchema.safeParse(JSON.parse(record));
     if (data !== undefined) return data;

@@ -1,7 +1,7 @@
 /** Which file is the configuration, and what it means if that file says nothing. */
 
 import { spawnSync } from 'node:child_process';
-import { existsSync, renameSync, symlinkSync } from 'node:fs';
+import { existsSync, renameSync, symlinkSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { describe, expect, it } from 'vitest';
 import { findProjectRoot } from '../../trial/project/root.ts';
@@ -54,6 +54,14 @@ describe('ordeal.yml', () => {
     symlinkSync('gone.yml', path.join(root, 'ordeal.yml'));
     expect(await ordeal(root, PLAN)).toMatchObject(refusal('cannot read ordeal.yml'));
   });
+});
+
+it('reads a configuration and a spec in UTF-16, as PowerShell writes them', async () => {
+  const root = projectWith({});
+  writeFileSync(path.join(root, 'ordeal.yaml'), '\uFEFFsystem: etcd\r\n', 'utf16le');
+  writeFileSync(path.join(root, 'spec.json'), '\uFEFF{"nodez": 1}', 'utf16le');
+  expect((await ordeal(root, PLAN)).out).toContain('etcd');
+  expect(await ordeal(root, 'run --spec spec.json')).toMatchObject(refusal('nodez'));
 });
 
 describe('an empty file', () => {

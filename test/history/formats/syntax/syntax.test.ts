@@ -31,7 +31,7 @@ test.each(['[010]', '[#object[010] 010]', '1e999', '"\\q"'])('the EDN %s is refu
 });
 
 test('a cell is a value only if all of it is one', () => {
-  expect(splitCells('007,TRUE,[1] x,"a,""b""",-1.5,', ',').map(parseCell)).toEqual([
+  expect(splitCells('007,TRUE,[1] x,"a,""b""",-1.5,', ',')?.map(parseCell)).toEqual([
     '007',
     true,
     '[1] x',
@@ -42,10 +42,18 @@ test('a cell is a value only if all of it is one', () => {
 });
 
 test.each([
+  ['"a, b"  ', 'a, b'],
+  ['"a,\nb" ', 'a,\nb'],
+  ['"a" is gone', '"a" is gone'],
+  ['5" disk', '5" disk'],
+])('the cell %j is read as %j', async (cell, value) => {
+  expect((await readText(`op,value,start,end\nwrite,${cell},1,2\n`)).operations).toMatchObject([{ value }]);
+});
+
+test.each([
   ['UTF-8', Buffer.from(TABLE)],
-  ['UTF-16LE', Buffer.from(TABLE, 'utf16le')],
-  ['UTF-16BE', Buffer.from(TABLE, 'utf16le').swap16()],
-  ['UTF-16BE with a byte-order mark', Buffer.from(`\uFEFF${TABLE}`, 'utf16le').swap16()],
+  ['UTF-16LE', Buffer.from(`\uFEFF${TABLE}`, 'utf16le')],
+  ['UTF-16BE', Buffer.from(`\uFEFF${TABLE}`, 'utf16le').swap16()],
 ])('a table in %s keeps its characters and line numbers when it arrives byte by byte', async (_, bytes) => {
   const pieces = [bytes.subarray(0, 4), ...[...bytes.subarray(4)].map((byte) => Buffer.of(byte))];
   const { operations, lineOf } = await readHistory(Readable.from(pieces));
@@ -57,8 +65,10 @@ test.each([
 
 test.each([
   ['truncated', gzipSync(TABLE).subarray(0, -4)],
+  ['UTF-16 with a byte order mark', Buffer.from('0 invoke read nil', 'utf16le')],
   ['a zip file', 'PK\x03\x04'],
   ['no closing quote', `${TABLE}write,"3`],
+  ['no closing quote', `${TABLE}write,"a,5,6\nwrite,"b,7,8`],
   ['5 cells', `${TABLE}write,3,5,6,7`],
   ['2 cells', `${TABLE}write,3`],
 ])('a damaged file is refused with "%s"', async (message, text) => {
