@@ -5,7 +5,6 @@ import { type Command, Help, type Option } from 'commander';
 import { SUBCOMMANDS } from '../../cli/commands.ts';
 import { MAELSTROM_OPTIONS_HEADING } from '../../cli/maelstrom.ts';
 import { buildProgram, listCommands } from '../../cli/main.ts';
-import { groupBy } from '../../history/lists.ts';
 
 export interface CommandFlag {
   /** Such as "corpus run". */
@@ -46,7 +45,7 @@ function formatSection([name, command]: NamedCommand, commands: readonly NamedCo
     commands.find(([, other]) =>
       listVisibleOptions(other).some((known) => formatRow(known).join() === formatRow(option).join()),
     )?.[0] ?? name;
-  const optionsByCommand = groupBy(listVisibleOptions(command), findFirstCommand);
+  const optionsByCommand = Map.groupBy(listVisibleOptions(command), findFirstCommand);
   const rows = [
     ...help
       .visibleArguments(command)

@@ -1,7 +1,6 @@
 /** Limits for trying a user's model on a few operations before the check. */
 
 import { runInNewContext } from 'node:vm';
-import { groupBy } from '../../../history/lists.ts';
 import type { Operation } from '../../../history/operation.ts';
 
 const SAMPLES_PER_FUNCTION = 6;
@@ -10,7 +9,7 @@ const SAMPLES_MAX = 100;
 const TIMEOUT_MS = 10_000;
 
 export const sampleOperations = (operations: readonly Operation[]): Operation[] =>
-  [...groupBy(operations, ({ f }) => f).values()]
+  [...Map.groupBy(operations, ({ f }) => f).values()]
     .flatMap((group) => group.slice(0, SAMPLES_PER_FUNCTION))
     .slice(0, SAMPLES_MAX);
 
