@@ -10,7 +10,6 @@
 
 import type { Reason } from '../history/reasons/reason.ts';
 import type { ReasonCode } from '../history/reasons/sentences.ts';
-import { isCrash } from './identity/compare.ts';
 import type { TrialSummary } from './summary.ts';
 
 /** Whether this reason for a vacuous outcome may be ignored in this trial. */
@@ -67,9 +66,8 @@ export interface EvidenceRule {
   readonly ignored?: { matches(trial: TrialSummary): boolean; readonly faults: readonly string[] };
 }
 
-/** A crash of the trial's preflight may be the very failure that the reruns look for. */
 const isIgnored = (trial: TrialSummary, failure: EvidenceRule | null): boolean =>
-  failure?.ignored?.matches(trial) === true && !trial.displaced?.some(({ symptoms }) => symptoms?.some(isCrash));
+  failure?.ignored?.matches(trial) === true;
 
 export const withoutIgnored = (finds: Iterable<TrialSummary>, failure: EvidenceRule | null): TrialSummary[] =>
   [...finds].filter((trial) => !isIgnored(trial, failure));

@@ -4,8 +4,6 @@
  * affects the outcome of the whole series.
  */
 
-import { isClientFailure } from '../history/reasons/client-failures.ts';
-import { WORKLOADS } from '../workload/registry.ts';
 import type { Purpose, TrialSummary } from './summary.ts';
 
 /**
@@ -40,7 +38,7 @@ const EFFECTS: Record<Purpose, Record<ResultClass, SeriesEffect>> = {
   repeat: ALWAYS_COUNTS,
   /** A recorded trial with fewer faults, or in another world. */
   variant: ALWAYS_COUNTS,
-  /** Shows which workloads suit a client. */
+  /** Starts the system, to see which methods its client has. */
   planning: { clean: 'none', violation: 'find', outage: 'find', unfit: 'none', spoiled: 'spoils' },
   /**
    * Checks that a simulation is deterministic, or measures the election timeout. It may pause a node, although the user
@@ -72,25 +70,11 @@ const UNFIT_REASONS = [
   ...SIMULATOR_REFUSALS,
 ];
 
-export function classifyResult({
-  outcome,
-  oracle,
-  reasons,
-  purpose,
-  tested,
-  mainOperations,
-}: TrialSummary): ResultClass {
+export function classifyResult({ outcome, oracle, reasons, purpose }: TrialSummary): ResultClass {
   if (outcome === 'pass' || outcome === 'vacuous') return 'clean';
   if (outcome === 'violation') return oracle?.violation === 'liveness' ? 'outage' : 'violation';
   // The program may serve only outside the simulator, which is what a calibration is to find out.
   if (purpose === 'calibration' && reasons.some(({ code }) => code === 'change-never-served')) return 'unfit';
-  if (purpose === 'planning') {
-    const mismatch = reasons.find(({ code }) => code === 'preflight-failed');
-    if (mismatch !== undefined) return mismatch.data.method === 'foreign' ? 'unfit' : 'spoiled';
-    // A foreign method may also break the client before the main phase, as by calling an argument as a function.
-    const isGuess = WORKLOADS.get(tested[0] ?? '')?.traits.isOptional;
-    if (isGuess && mainOperations === undefined && reasons.some(isClientFailure)) return 'unfit';
-  }
   return reasons.some(({ code }) => UNFIT_REASONS.includes(code)) ? 'unfit' : 'spoiled';
 }
 

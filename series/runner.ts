@@ -1,14 +1,17 @@
 /**
  * Runs trials on this machine, for every command. For each trial, the runner:
  *
- * 1. chooses where it runs: an unrecorded simulation on a worker thread, and anything else in a child process, once
+ * 1. finds what all trials of its store need, once (profile/);
+ * 2. chooses where it runs: an unrecorded simulation on a worker thread, and anything else in a child process, once
  *    admission control (machine-load.ts) allows it;
- * 2. ends it if it hangs;
- * 3. reruns it alone if overload may have caused its failure (overload.ts);
- * 4. cross-checks it on real processes if the simulator may have caused its failure (confirm/);
- * 5. adds it to the caller's tally, tagged with the purpose for which it ran (purposes.ts).
+ * 3. ends it if it hangs;
+ * 4. reruns it alone if overload may have caused its failure (overload.ts);
+ * 5. cross-checks it on real processes if the simulator may have caused its failure (confirm/);
+ * 6. adds it to the caller's tally, tagged with the purpose for which it ran (purposes.ts).
  */
 
+import { addAbortListener } from 'node:events';
+import { rmSync } from 'node:fs';
 import { availableParallelism } from 'node:os';
 import { because, ReasonError } from '../history/reasons/reason.ts';
 import type { ResultsDatabase } from '../history/store/results-database.ts';
@@ -16,16 +19,19 @@ import type { ReplDriver } from '../trial/repl/driver.ts';
 import { systemOf } from '../trial/spec/definitions.ts';
 import { needsPrivateNetwork } from '../trial/spec/network.ts';
 import type { CompleteSpec } from '../trial/spec/schema.ts';
+import { hasPickedOperations } from '../trial/spec/script.ts';
 import { trialTimeLimitMs } from '../trial/spec/time-limit.ts';
 import { traitsOf, type WorldKind } from '../world/traits.ts';
 import { WorldComparison } from './confirm/compare-worlds.ts';
 import { type ConfirmOptions, confirmSimulatedFailure } from './confirm/program-failure.ts';
 import { type ChildRunOptions, TrialProcessPool } from './executors/children.ts';
+import { discardTrial } from './executors/reproducible-run.ts';
 import { runStored, withScratchDatabase } from './executors/stored-run.ts';
 import { TrialThreadPool } from './executors/threads.ts';
 import { simulateUnrecorded } from './executors/unrecorded-run.ts';
 import { AdmissionControl, watchLoad } from './machine-load.ts';
 import { needsRerunAlone, resolveRerun } from './overload.ts';
+import { hasOwnFailure, type Preflight, Profiles } from './profile/profiles.ts';
 import type { JobExecutor } from './series.ts';
 import type { RecordedTrial, TrialEvent, TrialSummary } from './summary.ts';
 import { Tally } from './tally.ts';
@@ -44,7 +50,7 @@ export interface RunnerOptions {
   readonly onPreflightError?: (error: string) => void;
 }
 
-export interface RunnerTrialOptions extends Omit<ChildRunOptions, 'earlier'>, ConfirmOptions {
+export interface RunnerTrialOptions extends Omit<ChildRunOptions, 'earlier' | 'preflight'>, ConfirmOptions {
   /** Gets the trial, and its reruns if there are any. */
   readonly tally: Pick<Tally, 'add'>;
   /** Once this is aborted, the trial does not begin any more. */
@@ -63,6 +69,8 @@ export interface RunnerTrialOptions extends Omit<ChildRunOptions, 'earlier'>, Co
   /** Called before a simulated failure is tried on processes. */
   readonly onComparing?: () => void;
 }
+
+type ProfiledOptions = RunnerTrialOptions & Pick<ChildRunOptions, 'preflight'>;
 
 /** The options for a trial whose outcome is the caller's whole result. */
 export const createSingleTrialOptions = () => ({ purpose: 'single', tally: new Tally() }) as const;
@@ -94,13 +102,14 @@ export class Runner {
   readonly #children: TrialProcessPool;
   readonly #admission: AdmissionControl;
   readonly #comparison = new WorldComparison();
+  readonly #profiles = new Profiles();
+  readonly #closing = new AbortController();
   readonly #inProcess: boolean;
   #stopWatching: (() => void) | undefined;
   #waiting: WaitingTrial[] = [];
   #running = 0;
   #startedCount = 0;
   #isExclusive = false;
-  #isClosed = false;
   #overloadedMs = 0;
 
   constructor({ max, inProcess = false, showsOutput = false, onPreflightError }: RunnerOptions = {}) {
@@ -120,10 +129,23 @@ export class Runner {
   }
 
   /** Resolves to null if the trial never began, or was stopped without a record or a failure. */
-  async run(spec: CompleteSpec, options: RunnerTrialOptions): Promise<TrialSummary | null> {
-    const { purpose, tally } = options;
-    const unconfirmed = await this.#runWithOverloadRetry(spec, options);
+  async run(given: CompleteSpec, options: RunnerTrialOptions): Promise<TrialSummary | null> {
+    const { purpose, tally, store } = options;
+    const spec = this.#profiles.addNetwork(given);
+    const preflight = options.onlyStart ? null : await this.#findPreflight(spec, options.signal);
+    const unconfirmed = await this.#runWithOverloadRetry(spec, { ...options, preflight: preflight?.preflight });
     if (unconfirmed === null) return null;
+    if (this.#profiles.learnNetwork(spec, unconfirmed)) {
+      if (store && unconfirmed.stored) discardTrial(store, unconfirmed.stored.id);
+      if (unconfirmed.stored?.reportPath) rmSync(unconfirmed.stored.reportPath, { force: true });
+      return this.run(spec, { ...options, closing: undefined, onTaken: undefined });
+    }
+    // A shrunk trial asks only whether its own operations still fail.
+    if (preflight && hasOwnFailure(preflight) && !hasPickedOperations(spec) && !spec.idle) {
+      if (unconfirmed.outcome !== 'violation') return this.#runInPlaceOf(spec, preflight.spec, options);
+      // Expecting the trial's failure must not hide that of the preflight.
+      if (options.examines) tally.add({ ...preflight, purpose: 'confirmation' });
+    }
     const compare = () =>
       this.#comparison.compare(spec, unconfirmed, (faultFree) => this.#runAuxiliary(faultFree, options));
     const checked = await confirmSimulatedFailure(spec, unconfirmed, options, compare);
@@ -132,16 +154,46 @@ export class Runner {
     return trial;
   }
 
+  /** A preflight that has failed takes the place of a trial that found nothing. */
+  async #runInPlaceOf({ seed }: CompleteSpec, spec: CompleteSpec, options: RunnerTrialOptions) {
+    const tally = { add: (trial: TrialSummary) => options.tally.add({ ...trial, seed, spec }) };
+    const trial = await this.run(spec, { ...options, tally, closing: undefined, onTaken: undefined });
+    return trial && { ...trial, seed, spec };
+  }
+
+  /** All trials share the preflight, so stopping one of them only ends its wait. */
+  async #findPreflight(spec: CompleteSpec, signal: AbortSignal | undefined): Promise<Preflight | null> {
+    const options = { examines: true, onPreflightError: this.notePreflightError };
+    const found = this.#profiles.findPreflight(spec, (preflight) =>
+      this.#inProcess
+        ? simulateUnrecorded(preflight, options)
+        : this.#threads.run(preflight, trialTimeLimitMs(preflight), this.#closing.signal, options),
+    );
+    if (found === null || signal === undefined) return found;
+    const { promise: stopped, resolve } = Promise.withResolvers<null>();
+    using _ = addAbortListener(signal, () => resolve(null));
+    return await Promise.race([found, stopped]);
+  }
+
   /** Runs a trial that only helps to judge another one, and is not recorded. */
   async #runAuxiliary(
     spec: CompleteSpec,
     { tally, signal, examines, onComparing }: RunnerTrialOptions,
   ): Promise<TrialSummary | null> {
-    const isStopped = () => signal?.aborted || this.#isClosed;
+    const isStopped = () => signal?.aborted || this.#closing.signal.aborted;
     if (isStopped()) return null;
     const { isSelfContained } = traitsOf(spec);
     if (!isSelfContained) onComparing?.();
-    const options = { purpose: 'confirmation', tally, signal, examines, failFast: true, report: false } as const;
+    const { preflight } = (await this.#findPreflight(spec, signal)) ?? {};
+    const options = {
+      purpose: 'confirmation',
+      tally,
+      signal,
+      examines,
+      preflight,
+      failFast: true,
+      report: false,
+    } as const;
     let trial: TrialSummary | null;
     if (!this.#runsInProcess(spec)) trial = await this.#runWithOverloadRetry(spec, options);
     else if (isSelfContained) trial = await simulateUnrecorded(spec, options);
@@ -153,7 +205,7 @@ export class Runner {
     return isStopped() ? null : trial;
   }
 
-  async #runWithOverloadRetry(spec: CompleteSpec, options: RunnerTrialOptions): Promise<TrialSummary | null> {
+  async #runWithOverloadRetry(spec: CompleteSpec, options: ProfiledOptions): Promise<TrialSummary | null> {
     const { isSelfContained, hasRealTime } = traitsOf(spec);
     if (isSelfContained && options.store === undefined && !options.onlyStart)
       return this.#threads.run(spec, timeLimitMsOf(spec, options), options.signal, options);
@@ -205,7 +257,7 @@ export class Runner {
   }
 
   async close(): Promise<void> {
-    this.#isClosed = true;
+    this.#closing.abort();
     this.#stopWatching?.();
     this.#admitNext();
     await Promise.all([this.#threads.close(), this.#children.close()]);
@@ -215,7 +267,7 @@ export class Runner {
    * Waits for admission, runs the trial, and notes the load during it. With `isAlone`, no other trial is admitted
    * meanwhile.
    */
-  async #runOnce(spec: CompleteSpec, options: RunnerTrialOptions, isAlone: boolean) {
+  async #runOnce(spec: CompleteSpec, options: ProfiledOptions, isAlone: boolean) {
     this.#stopWatching ??= watchLoad((sample) => {
       if (sample.isOverloaded) this.#overloadedMs += sample.ms;
       this.#admission.update(sample, this.#running);
@@ -240,7 +292,7 @@ export class Runner {
         ? runStored(spec, { ...options, store: database }, onEvent)
         : this.#children.run(spec, timeLimitMsOf(spec, options), { ...options, signal, onEvent, awaitsVerdict }));
       if (options.onlyStart) this.startMs = performance.now() - startedAt;
-      const wasStopped = signal.aborted || this.#isClosed;
+      const wasStopped = signal.aborted || this.#closing.signal.aborted;
       if (wasStopped && database === undefined && !hasFailed(trial)) return null;
       const overloaded = this.#overloadedMs - overloadedMsBefore > OVERLOADED_SHARE * (performance.now() - startedAt);
       return {
@@ -264,7 +316,8 @@ export class Runner {
   }
 
   #admitNext(): void {
-    const isCancelled = ({ signal, closing }: WaitingTrial) => this.#isClosed || signal?.aborted || closing?.aborted;
+    const isCancelled = ({ signal, closing }: WaitingTrial) =>
+      this.#closing.signal.aborted || signal?.aborted || closing?.aborted;
     for (const waiting of this.#waiting.filter(isCancelled)) waiting.admit(false);
     this.#waiting = this.#waiting
       .filter((waiting) => !isCancelled(waiting))

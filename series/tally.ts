@@ -106,11 +106,6 @@ export class Tally {
     // Whatever the table of purposes says, no violation of the store under test is dropped.
     const isUnlisted = trial.outcome === 'violation' && this.finds.size === findsBefore;
     if (isUnlisted && purposeOf(trial) !== 'control') this.#setAside.add(trial);
-    this.#setAsideDisplaced(trial);
-  }
-
-  #setAsideDisplaced(trial: TrialSummary): void {
-    for (const run of trial.displaced ?? []) this.#setAside.add({ ...trial, ...run, outcome: 'violation' });
   }
 
   /** An unknown trial for each violation that is neither listed as a find, nor accounted for by one. */
@@ -123,19 +118,11 @@ export class Tally {
     return this.#spoiled.length > 0 ? this.#spoiled : this.doubts;
   }
 
-  /** For auxiliary trials that were broken, and that the series turns out to depend on. */
-  addSpoiled(...trials: readonly TrialSummary[]): void {
-    this.#spoiled.push(...trials);
-  }
-
   /** For a trial beyond the end of its series. It counts only as the first violation, so timing changes no totals. */
   addSurplus(trial: TrialSummary): void {
     if (trial.outcome !== 'violation') return;
     if (this.finds.size === 0) this.add(trial);
-    else {
-      this.#setAside.add(trial);
-      this.#setAsideDisplaced(trial);
-    }
+    else this.#setAside.add(trial);
   }
 
   /** Ends the series before it begins, because an auxiliary trial was broken in a way that all trials would be. */

@@ -13,7 +13,6 @@ import type { TraceEvent } from '../world/simulator/trace.ts';
 import type { ClientMethods } from './client-methods.ts';
 import type { ImageCache } from './images/cache.ts';
 import type { DriveResult } from './phases/driver.ts';
-import type { CompleteSpec } from './spec/schema.ts';
 import type { DriveOptions } from './trial-run.ts';
 
 export interface SimulateOptions extends DriveOptions {
@@ -26,7 +25,7 @@ export interface SimulateOptions extends DriveOptions {
   /** Whether to list the files that the programs load. */
   readonly listsFiles?: boolean;
   /** The variables that the programs inherit in place of this process's environment. */
-  readonly inherited?: EnvVariables;
+  readonly inherited?: EnvVariables | undefined;
   /** Where a trial with images finds and leaves them. It is only for runs without details. */
   readonly images?: ImageCache | undefined;
   /** Stops for a debugger. The trial then runs only once, and nothing limits its real time. */
@@ -56,18 +55,6 @@ export interface SimulatedTrial {
   /** If it skipped its beginning: the time of the image from which it went on. */
   readonly resumedAt?: number | undefined;
   readonly loadedFiles?: readonly LoadedFile[] | undefined;
-  /** Set if this process's environment gave a different trace, so that the rerun used only the recorded variables. */
-  readonly hasOnlyRecordedVariables?: true | undefined;
-  /** What the programs inherited in that case. */
-  readonly inherited?: EnvVariables;
-  /** Set if the nodes could not start in the spec's network, and so ran in this one. */
-  readonly network?: CompleteSpec['network'];
-  /** Set if the store did not take all of the spec's shapes, and so ran with this spec. */
-  readonly fittedSpec?: CompleteSpec;
-  /** The trial found nothing, but the fault-free run before it failed. The verdict and the record are of that run. */
-  readonly onlyPreflightFailed?: boolean;
-  /** Set if the record and `nativeCode` are those of a preflight: what `replayPreflight` needs, and must give. */
-  readonly preflight?: { readonly spec: CompleteSpec; readonly traceHash: string };
-  /** If both the trial and a preflight had a violation: the runs that the verdict is not of. */
-  readonly displaced?: readonly SimulatedTrial[];
+  /** The variables that the programs inherited, if these were not this process's environment. */
+  readonly inherited?: EnvVariables | undefined;
 }

@@ -21,6 +21,7 @@ import { canJudgeLive, LiveJudge } from './live/live-judge.ts';
 import { createMaskingRecorder, maskVerdict } from './masking/record.ts';
 import type { DriverRecorder } from './phases/clients.ts';
 import { type DriveResult, Driver, type TrialProgress } from './phases/driver.ts';
+import type { SeparatePreflight } from './phases/preflight.ts';
 import { PollRecord, toRecordedEvent } from './polls.ts';
 import type { ReplDriver } from './repl/driver.ts';
 import { summarizeShapes } from './shapes/summary.ts';
@@ -34,7 +35,6 @@ import { conclude, type TrialFailure, toInvariantAnomaly } from './verdict/concl
 import { CoverageCounter } from './verdict/coverage.ts';
 import { buildUnfinishedJudgeOptions } from './verdict/judging.ts';
 import { judgeLastProbes } from './verdict/last-probes.ts';
-import { reviseVerdict } from './verdict/revisions.ts';
 import { toSanitizerAnomaly } from './verdict/sanitizer-reports.ts';
 import { TermRegressionCheck } from './verdict/term-regression.ts';
 
@@ -44,8 +44,8 @@ export interface DriveOptions {
   readonly onViolation?: (anomaly: Anomaly) => void;
   /** Called with the error of a call that has kept failing for seconds, while the preflight goes on trying. */
   readonly onPreflightError?: ((error: string) => void) | undefined;
-  /** Called for each further run that only checks determinism. */
-  readonly onRepeated?: () => void;
+  /** For a world that has faults from its first event on: what a separate preflight has found. */
+  readonly preflight?: SeparatePreflight | undefined;
   /** Ends a trial on processes at its first violation. */
   readonly failFast?: boolean;
   /** Ends the trial early; the partial record is still judged and reported. */
@@ -139,7 +139,7 @@ export class TrialRun {
   }
 
   /** Drives the trial to its end. Throws InputError if the clients lack an operation that the workload needs. */
-  async drive(run: SystemRun, options: DriveOptions, start = (driver: Driver): void => driver.start()): Promise<void> {
+  async drive(run: SystemRun, options: DriveOptions): Promise<void> {
     const { system, advance, stopBackgroundFaults } = run;
     const { world } = system;
     const { spec } = this;
@@ -177,7 +177,7 @@ export class TrialRun {
       if (!trialTraits(spec).isDeterministic) this.#startLiveJudge(driver, options);
       else if (spec.stopsEarly && spec.script === undefined)
         this.#liveJudge = { changes: watchForEarlyStop(spec, system, this.faults, driver), stop() {} };
-      start(driver);
+      driver.start(options.preflight);
       if (options.signal?.aborted) driver.abandon();
       if (this.failures.length > 0) this.#onProblem();
       advance(() => this.#driveResult !== null, report)
@@ -266,7 +266,8 @@ export class TrialRun {
       obstacles: this.#obstacles,
     });
     const shaped = verdict.outcome === 'violation' ? drive?.shaped : undefined;
-    return maskVerdict(reviseVerdict(verdict, { shapes: shaped && summarizeShapes(verdict, operations, shaped) }));
+    const shapes = shaped && summarizeShapes(verdict, operations, shaped);
+    return maskVerdict({ ...verdict, ...(shapes && { shapes }) });
   }
 
   #createDriverRecorder(): DriverRecorder {

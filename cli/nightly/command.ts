@@ -3,13 +3,10 @@
  * the date, runs them within a time budget, and publishes the results as they come in.
  */
 
-import { existsSync } from 'node:fs';
-import { join } from 'node:path';
 import { Command, InvalidArgumentError, Option } from 'commander';
 import { EXIT_INTERRUPTED, exitCodeOf } from '../../history/outcome.ts';
-import type { NightlyRun } from '../../history/store/nightly-run.ts';
 import { openNightlyRunLog } from '../../history/store/nightly-run-log.ts';
-import { DATABASE_FILE, openResultsDatabase } from '../../history/store/results-database.ts';
+import { openResultsDatabase } from '../../history/store/results-database.ts';
 import { DEFAULT_OUT } from '../../reports/nightly/default-out.ts';
 import { nightlyExitCodeOf } from '../../reports/nightly/outcome.ts';
 import { abortAfter } from '../../runtime/abort-after.ts';
@@ -117,12 +114,6 @@ export function createNightlyCommand(setExitCode: (exitCode: number) => void): C
     });
 }
 
-function readEarlierRuns(store: string): NightlyRun[] {
-  if (!existsSync(join(store, DATABASE_FILE))) return [];
-  using runLog = openNightlyRunLog(store, 'read');
-  return runLog.list();
-}
-
 async function runNightly(flags: NightlyFlags, onPrepared?: () => void): Promise<number> {
   await buildStore(flags);
   const startedAt = performance.now();
@@ -134,7 +125,6 @@ async function runNightly(flags: NightlyFlags, onPrepared?: () => void): Promise
       runner,
       signal: abortAfter(configured.budget, signal),
       date: simulatedDate,
-      readEarlierRuns: () => readEarlierRuns(flags.store),
     }),
     isInterrupted: signal.aborted,
   }));

@@ -47,10 +47,6 @@ export const GAPS = {
     `no client was served through ${joinWithAnd(nodes)}, unlike in the nightly run of ${date}`,
     'check that this is intended',
   ],
-  'workload-foreign': (name: string) => [
-    `the workload ${name} was left out, because the client's method does not fit it`,
-    `\`ordeal run --workload ${name}\` shows why`,
-  ],
   'closing-untested': (what: string) => [what, 'make the node exit on SIGTERM, even while clients are connected'],
   'fault-without-effect': (name: string, what: string) => [
     what,
@@ -143,7 +139,7 @@ export const GAPS = {
   'no-pair-overlapped': () => ['no two operations on one key overlapped', 'use more clients on fewer keys'],
   'no-delete': (why: string) => [`no key was deleted (${why})`, "check the client's delete, or test longer"],
   'no-renewal': (why: string) => [`no lease was renewed, because ${why}`, 'change that to test renewals'],
-  'shape-refused': (what: string) => [what, 'if that is not intended, make the store and its client take such data'],
+  'shape-refused': (what: string) => [what, 'if that is intended, state it in the system under "limits"'],
   'operations-skipped': (names: Names) => [
     `the client has no method for the workload's ${names.join(', ')}`,
     'add it if the store has one',
@@ -159,10 +155,6 @@ export const GAPS = {
 
   // More could be tried elsewhere, or with more time.
   'not-simulated': (why: string) => [`not simulated, so a failure may not reproduce: ${why}`, 'try --world simulator'],
-  'own-hosts': () => [
-    'the nodes did not start on one host, so each got its own',
-    `for processes too, ${ADD_NAMESPACES}`,
-  ],
   'datagrams-dropped': (count: number, addresses: Names) => [
     `datagrams to addresses outside the trial were dropped: ${count} (${addresses.join(', ')})`,
     'if they matter, use --world processes',

@@ -208,11 +208,7 @@ export const SENTENCES = {
   // The phases of a trial
   'never-served': () => 'the system never served: not every client could connect within 20 s',
   'start-too-harsh': () => 'simulated faults kept some clients from connecting within 20 s; without them all connected',
-  'preflight-failed': ({
-    call,
-    node,
-    got,
-  }: StringFields<'name' | 'call' | 'node' | 'got'> & { readonly method?: 'foreign' }) =>
+  'preflight-failed': ({ call, node, got }: StringFields<'name' | 'call' | 'node' | 'got'>) =>
     `without any fault, ${call} through ${node} ${got}`,
   'contradiction-untrusted': () =>
     'the recorded answers also contradict each other, but the test itself may have caused that: run it again',
@@ -230,18 +226,6 @@ export const SENTENCES = {
   'ended-early': () => 'the trial was ended before its time',
   'recovery-refused': ({ failure }: StringFields<'name' | 'failure'>) =>
     `after the faults, ${failure}, so recovery is not proved; if that refusal is correct, let the client return false instead`,
-  'store-may-be-full': ({ failure }: StringFields<'failure'>) =>
-    `after long keys and values, the store serves reads, but ${failure}. ` +
-    'If it is only full, use --no-large-values (in a nightly run, hunt.largeValues: false)',
-  'answer-too-large': ({ failure }: StringFields<'failure'>) =>
-    `with long keys and values, ${failure}, although each key of that range can be read alone. ` +
-    'If the answer is only too large, let the client read it in pages, or use --no-large-values (in a nightly run, hunt.largeValues: false)',
-  'shapes-stopped-store': () =>
-    'in a run without faults, the store stopped taking writes after long keys, long values or many keys. ' +
-    'If it is not meant for these, use --no-large-values (in a nightly run, hunt.largeValues: false)',
-  'shape-preflight-broken': ({ failure }: StringFields<'name' | 'failure'>) =>
-    `the run that tries long keys and values before the trial failed: ${failure}. ` +
-    'If the store or its client is not meant for these, use --no-large-values (in a nightly run, hunt.largeValues: false)',
   'client-threw': ({ failure, place }: StringFields<'name' | 'failure' | 'place'>) =>
     `${failure}, which is an error in the client's code (see ${place}). If the store answered with an error, throw that as an Error`,
   'renewal-unanswered': () =>
@@ -262,8 +246,6 @@ export const SENTENCES = {
     `"flip" damaged ${damage}, and nothing shows that the other nodes can serve without it: ${failure}`,
   'final-read-failed': ({ failure }: StringFields<'failure'>) =>
     `convergence needs a final read of every node, but ${failure}`,
-  'bulk-failed': ({ failure }: StringFields<'failure'>) =>
-    `before any fault, while the bulk keys were loaded, ${failure}, again and again for the whole recovery time`,
   'bulk-unchecked': ({ unchecked, written }: { readonly unchecked: number; readonly written: number }) =>
     `${unchecked} of the ${written} bulk keys could not be read in time, so they may be lost`,
 

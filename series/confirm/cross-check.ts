@@ -81,8 +81,7 @@ async function failsInFurtherSeeds(
   for (let offset = 1; offset <= FURTHER_SEEDS; offset++) {
     const other = await run(buildAuxiliarySpec(spec, { ...changes, seed: (spec.seed + offset) % (SEED_MAX + 1) }));
     if (other === null) return null;
-    // All seeds share one preflight, so its failure says nothing about how rare it is.
-    if (!failsSameCheck(other, failed) || other.onlyPreflightFailed) return false;
+    if (!failsSameCheck(other, failed)) return false;
   }
   return true;
 }

@@ -99,6 +99,7 @@ export class TrialProcessPool {
       examines,
       origin,
       earlier,
+      preflight,
     } = options;
     this.#idle = this.#idle.filter(({ isAlive }) => isAlive);
     const isPrivate = needsPrivateNetwork(spec);
@@ -107,6 +108,7 @@ export class TrialProcessPool {
       failFast,
       warnsEarly,
       examines,
+      preflight,
       ...(origin && { origin }),
       ...(earlier && { earlier: { traceHash: earlier.traceHash, answersDigest: earlier.answersDigest } }),
     };

@@ -12,11 +12,14 @@ import { type SimulatedTrial, simulateTrial } from '../../trial/simulate.ts';
 import { loadDefinitions } from '../../trial/spec/user-files.ts';
 import { planStop } from '../debug/plan-stop.ts';
 import type { DebugNotice, DebugResult, DebugTask } from '../debug/task.ts';
+import { findPreflight } from '../profile/preflight.ts';
 import { summarizeTrial } from '../summary.ts';
+import { simulateInMatchingEnvironment } from './matching-environment.ts';
 
 async function replay(task: DebugTask, emit: (notice: DebugNotice) => void): Promise<DebugResult> {
   const spec = { ...task.spec, definitions: await loadDefinitions(task.files) };
-  const rehearsal = await simulateTrial(spec);
+  const preflight = await findPreflight(spec);
+  const rehearsal = await simulateInMatchingEnvironment(spec, { preflight });
   const summarize = (trial: SimulatedTrial): DebugResult => {
     const { outcome, summary } = summarizeTrial(spec, trial);
     return { outcome, summary, trace: trial.traceHash, rehearsedTrace: rehearsal.traceHash };
@@ -27,8 +30,7 @@ async function replay(task: DebugTask, emit: (notice: DebugNotice) => void): Pro
     hasStopped ||= notice.kind !== 'warning';
     emit(notice);
   });
-  const { inherited } = rehearsal;
-  const debugged = await simulateTrial(spec, { debug, ...(inherited && { inherited }) });
+  const debugged = await simulateTrial(spec, { debug, preflight, inherited: rehearsal.inherited });
   if (!hasStopped)
     throw new InputError('--debug: the replay ended before a node reached the stop; name an earlier event');
   return summarize(debugged);

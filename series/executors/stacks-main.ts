@@ -1,14 +1,14 @@
 /** Entry point of the process that replays a trial for its stacks (../stacks/replay.ts). Its result is the trace. */
 
 import { serveTasks } from '../../runtime/process/serve-tasks.ts';
-import { replayPreflight, simulateTrial } from '../../trial/simulate.ts';
+import { simulateTrial } from '../../trial/simulate.ts';
 import { loadDefinitions } from '../../trial/spec/user-files.ts';
 import type { StoppedProcess } from '../../world/simulator/debug-stops.ts';
 import type { StacksTask } from '../stacks/replay.ts';
 
 serveTasks<StacksTask, StoppedProcess, string>(async (task, _signal, onStopped) => {
-  const { files, inherited, isPreflight, points } = task;
+  const { files, inherited, points } = task;
   const spec = { ...task.spec, definitions: await loadDefinitions(files) };
   const options = { debug: { gdb: { points, onStopped } }, ...(inherited && { inherited }) };
-  return isPreflight ? replayPreflight(spec, options) : (await simulateTrial(spec, options)).traceHash;
+  return (await simulateTrial(spec, options)).traceHash;
 }, 0);

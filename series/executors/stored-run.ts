@@ -8,8 +8,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { openResultsDatabase, type ResultsDatabase } from '../../history/store/results-database.ts';
 import { digestAnswers } from '../../trial/determinism.ts';
-import { type ReplayInput, type RunOptions, runTrial } from '../../trial/run.ts';
-import type { SimulatedTrial } from '../../trial/simulate.ts';
+import type { RunOptions } from '../../trial/run.ts';
 import type { CompleteSpec } from '../../trial/spec/schema.ts';
 import { writeReport } from '../../trial/trial-report.ts';
 import { traitsOf } from '../../world/traits.ts';
@@ -18,11 +17,12 @@ import { listAllFingerprints } from '../identity/examine.ts';
 import { buildRunData } from '../run-data.ts';
 import { addStacks } from '../stacks/add-stacks.ts';
 import { identifyNativeCrashes } from '../stacks/identify-crashes.ts';
-import { limitReplay } from '../stacks/replay.ts';
+import { buildReplayInput, limitReplay } from '../stacks/replay.ts';
 import { type RecordedTrial, summarizeTrial, type TrialEvent } from '../summary.ts';
-import { examineDisplaced } from './displaced.ts';
+import { type ReproducibleRunOptions, runReproducibly } from './reproducible-run.ts';
 
-export interface StoredRunSettings extends Pick<RunOptions, 'origin' | 'earlier' | 'storesOnlyFailure'> {
+export interface StoredRunSettings
+  extends Pick<ReproducibleRunOptions, 'origin' | 'earlier' | 'storesOnlyFailure' | 'preflight'> {
   /** False for a trial whose report nobody will read. */
   readonly report?: boolean;
   readonly failFast?: boolean | undefined;
@@ -49,8 +49,6 @@ export async function runStored(
   let id = '';
   let reruns = 0;
   let environmentReruns = 0;
-  let replayInput: ReplayInput | undefined;
-  let displaced: readonly SimulatedTrial[] = [];
   const startedAt = performance.now();
   const watch = watchUserCode(spec, (reason) => emit({ fatal: endAsBroken(settings.store, id, reason, spec) }));
   const {
@@ -59,8 +57,9 @@ export async function runStored(
     traceHash,
     marks,
     methods,
+    simulated,
     ...stored
-  } = await runTrial(spec, {
+  } = await runReproducibly(spec, {
     ...settings,
     // An expected failure must not end the trial, and only the final reads tell a loss from a stale read.
     failFast: failFast && !examines,
@@ -70,18 +69,12 @@ export async function runStored(
     },
     onRepeated: () => reruns++,
     onEnvironmentRerun: () => emit({ environmentRerun: ++environmentReruns }),
-    onReplayable(input) {
-      replayInput = input;
-    },
-    onDisplaced(runs) {
-      displaced = runs;
-    },
     onStopped: watch.allowLoops,
     onProgress: (progress) => emit({ progress }),
     onPreflightError: (preflightError) => emit({ preflightError }),
     ...(warnsEarly && { onViolation: (violation) => emit({ violation }) }),
   }).finally(watch.stop);
-  const examinedDisplaced = examines && (await examineDisplaced(spec, displaced, settings.signal));
+  const replayInput = simulated && judged.outcome === 'violation' ? buildReplayInput(spec, simulated) : undefined;
   let verdict = judged;
   if (replayInput !== undefined && (report || examines)) {
     // `stacksSignal` does not end this replay, or a crash's id would depend on the time that is left.
@@ -105,7 +98,6 @@ export async function runStored(
     stored: { ...stored, ...written },
     ...(reruns > 0 && { reruns }),
     ...(traitsOf(spec).isDeterministic && { answersDigest: digestAnswers(recording.operations) }),
-    ...examinedDisplaced,
     ...(examines &&
       verdict.outcome === 'violation' && { fingerprints: listAllFingerprints(spec, buildRunData(spec, finished)) }),
   };

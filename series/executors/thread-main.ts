@@ -4,23 +4,21 @@
 
 import { parentPort } from 'node:worker_threads';
 import type { ImageCache } from '../../trial/images/cache.ts';
+import type { SimulateOptions } from '../../trial/simulated.ts';
 import type { Definitions, UserFileRecord } from '../../trial/spec/definitions.ts';
 import type { CompleteSpec } from '../../trial/spec/schema.ts';
 import { loadDefinitions } from '../../trial/spec/user-files.ts';
 import type { TrialSummary } from '../summary.ts';
 import { type SummaryExtras, simulateUnrecorded } from './unrecorded-run.ts';
 
-export interface ThreadTask extends SummaryExtras {
+export interface ThreadTask extends SummaryExtras, Pick<SimulateOptions, 'preflight'> {
   /** As JSON, which is quicker to send than the object. */
   readonly spec: string;
   readonly files: readonly UserFileRecord[];
   readonly images?: ImageCache | undefined;
 }
 
-/**
- * The systems and workloads loaded from each set of user files. Trials that share these also share one preflight (the
- * fault-free check of each operation).
- */
+/** The systems and workloads loaded from each set of user files. */
 const definitionsCache = new Map<string, Promise<Definitions>>();
 
 export async function simulate({ spec: text, files, ...extras }: ThreadTask): Promise<TrialSummary> {

@@ -47,8 +47,9 @@ export class TrialThreadPool {
     {
       withExecution,
       examines,
+      preflight,
       onTaken = () => {},
-    }: SummaryExtras & { readonly onTaken?: (() => void) | undefined } = {},
+    }: SummaryExtras & Pick<ThreadTask, 'preflight'> & { readonly onTaken?: (() => void) | undefined } = {},
   ): Promise<TrialSummary | null> {
     const filename = compiledPath('trial-thread.mjs');
     const options = {
@@ -64,7 +65,7 @@ export class TrialThreadPool {
         .on('error', ignoreLateReplies)
         .on('message', (message) => message?.preflightError && this.#onPreflightError(message.preflightError)),
     );
-    const task: ThreadTask = { spec: JSON.stringify(spec), files: filesOf(spec), withExecution, examines };
+    const task: ThreadTask = { spec: JSON.stringify(spec), files: filesOf(spec), withExecution, examines, preflight };
     if (usesImages(spec)) this.#images ??= openImageCache();
     const termination = new AbortController();
     const timers = [setTimeout(() => termination.abort(), Math.min(limitMs, TIMER_MAX_MS))];

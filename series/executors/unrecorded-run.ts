@@ -4,13 +4,14 @@
  */
 
 import { digestAnswers } from '../../trial/determinism.ts';
-import { type SimulateOptions, simulateTrial } from '../../trial/simulate.ts';
+import type { SimulateOptions } from '../../trial/simulate.ts';
 import type { CompleteSpec } from '../../trial/spec/schema.ts';
 import { listAllFingerprints } from '../identity/examine.ts';
 import { freezeFinalFaults, freezeRun, shrinksToScript } from '../observed/freeze.ts';
+import { simulatePreflight } from '../profile/preflight.ts';
 import { buildRunData } from '../run-data.ts';
 import { summarizeTrial, type TrialSummary } from '../summary.ts';
-import { examineDisplaced } from './displaced.ts';
+import { simulateInMatchingEnvironment } from './matching-environment.ts';
 import { addNativeDigests } from './native-digests.ts';
 
 /** What a summary should include besides its usual fields. */
@@ -29,11 +30,17 @@ export async function simulateUnrecorded(
     signal,
     onPreflightError,
     images,
-  }: Pick<SimulateOptions, 'signal' | 'onPreflightError' | 'images'> & SummaryExtras,
+    preflight,
+  }: Pick<SimulateOptions, 'signal' | 'onPreflightError' | 'images' | 'preflight'> & SummaryExtras,
 ): Promise<TrialSummary> {
-  let reruns = 0;
-  const listeners = { onPreflightError, onRepeated: () => reruns++ };
-  const run = await simulateTrial(spec, { details: false, listsFiles: withExecution, signal, images, ...listeners });
+  const options = { details: false, listsFiles: withExecution, signal, images, onPreflightError, preflight };
+  const {
+    run,
+    found,
+    reruns = 0,
+  } = spec.onlyPreflight
+    ? await simulatePreflight(spec, options)
+    : { run: await simulateInMatchingEnvironment(spec, options) };
   const simulated = examines ? await addNativeDigests(spec, run, signal) : run;
   // `drive` is the result of running the clients and the nemesis, and `performed` lists the operations that ran.
   const {
@@ -45,8 +52,7 @@ export async function simulateUnrecorded(
     writes,
   } = simulated.drive ?? {};
   const shownAfterNs = (simulated.verdict.anomalies[0]?.at ?? Number.MAX_SAFE_INTEGER) - clientsBeganAt;
-  const { loadedFiles, hasOnlyRecordedVariables } = simulated;
-  const { verdict, recording } = simulated;
+  const { verdict, recording, loadedFiles, inherited } = simulated;
   return {
     ...summarizeTrial(spec, simulated),
     ...(verdict.outcome === 'violation' && { answersDigest: digestAnswers(recording.operations) }),
@@ -56,8 +62,7 @@ export async function simulateUnrecorded(
     ...(shrinksToScript(spec) && { frozen: freezeRun(spec, simulated) }),
     ...(examines &&
       verdict.outcome === 'violation' && { fingerprints: listAllFingerprints(spec, buildRunData(spec, simulated)) }),
-    ...(examines && (await examineDisplaced(spec, simulated.displaced, signal))),
-    ...(simulated.onlyPreflightFailed && { onlyPreflightFailed: true }),
+    ...(found && { preflight: found }),
     ...(withExecution && {
       execution: {
         faultParams: Object.fromEntries(simulated.faults.map(({ index, params }) => [index, params])),
@@ -66,7 +71,7 @@ export async function simulateUnrecorded(
         shownAfterNs,
         elections,
         loadedFiles,
-        hasOnlyRecordedVariables,
+        hasOnlyRecordedVariables: inherited && true,
       },
     }),
   };

@@ -10,7 +10,6 @@ import { listUnavailableFaults } from '../../trial/spec/possible-faults.ts';
 import { WORKLOADS } from '../../workload/registry.ts';
 import { buildSeedSpec, type Hunt, listPlannedFaults, slowPlanOf } from './hunt.ts';
 import type { HuntTally } from './hunt-tally.ts';
-import { UNCHECKED_WORKLOAD_REASON } from './processes/plan.ts';
 import { computeStandardCoverage } from './processes/standard/progress.ts';
 import { listShapedWorkloads } from './scenarios/shapes.ts';
 import { computeSiteCoverage } from './servers/site-coverage.ts';
@@ -47,17 +46,13 @@ export function listHuntGaps(parts: HuntParts, tally: HuntTally, limitNames: Lim
   const limits = [limitNames.seeds ?? [], timeLimit ?? []].flat();
   const shapes = listUntriedShapes(parts, tally);
   const methods = untestedMethods.filter(isInNoFailure);
-  const workloads = Object.keys(leftOut).filter((name) => WORKLOADS.has(name));
-  const plannedOut = slowPlanOf(main)?.leftOut ?? {};
-  const foreign = workloads.filter((name) => name in plannedOut && plannedOut[name] !== UNCHECKED_WORKLOAD_REASON);
-  const unchosen = workloads.filter((name) => !foreign.includes(name));
+  const unchosen = Object.keys(leftOut).filter((name) => WORKLOADS.has(name));
   const choosesFaults = main.target.faults === undefined;
   const unavailable = choosesFaults ? listUnavailableFaults(buildSeedSpec(0, main)) : [];
   const unreached = listUnreachedStates(main, tally).length;
   return [
     tally.peersConnected === false && createGap('peers-unconnected'),
     choosesFaults && listPlannedFaults(main).length === 0 && createGap('no-fault-possible'),
-    ...foreign.map((name) => createGap('workload-foreign', name)),
     ...[...idleFaults].map(([name, sentence]) =>
       stopsCleanly(name) ? createGap('closing-untested', sentence) : createGap('fault-without-effect', name, sentence),
     ),

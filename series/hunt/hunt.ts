@@ -18,7 +18,7 @@ import { listPossibleFaults } from '../../trial/spec/possible-faults.ts';
 import { type CompleteSpec, specSchema } from '../../trial/spec/schema.ts';
 import { aged } from './aged/scenario.ts';
 import type { AgedStep } from './aged/steps.ts';
-import { type ProcessPlan, planSchema, UNCHECKED_WORKLOAD_REASON } from './processes/plan.ts';
+import { type ProcessPlan, planSchema } from './processes/plan.ts';
 import { buildProcessSpec } from './processes/seed-spec.ts';
 import { programPlanSchema } from './programs/plan.ts';
 import { buildProgramSpec } from './programs/seed-spec.ts';
@@ -112,7 +112,6 @@ export function formatHuntCommand(hunt: Hunt, from: number, seeds: number, ...ex
   const flags = formatFlags({
     system: DEFAULT_SYSTEM,
     ...target,
-    ...pinWorkload(hunt, from, seeds),
     world,
     ...timeFieldsOf(hunt),
     bugs: [...bugs],
@@ -136,14 +135,6 @@ export function formatSeedRerun(
   const needed = serverSeeds.slice(0, position + 1).sort((a, b) => a - b);
   const [from = seed] = needed;
   return formatHuntCommand(hunt, from, (needed.at(-1) ?? seed) - from + 1, '--keep-going', ...extraArgs);
-}
-
-/** If planning ran out of time, another hunt would choose among more workloads, and so draw other trials. */
-function pinWorkload(hunt: Hunt, from: number, seeds: number): SpecFields {
-  const { leftOut = {}, workloads = [] } = slowPlanOf(hunt) ?? {};
-  const canPin = seeds === 1 || workloads.length === 1;
-  const wasCutShort = Object.values(leftOut).includes(UNCHECKED_WORKLOAD_REASON);
-  return wasCutShort && canPin ? { workload: buildSeedSpec(from, hunt).workload } : {};
 }
 
 function timeFieldsOf(hunt: Hunt): SpecFields {

@@ -15,7 +15,6 @@ import { chooseDate } from '../../trial/spec/date.ts';
 import { namedSystem, type SpecNames, systemOf } from '../../trial/spec/definitions.ts';
 import { listPossibleFaults } from '../../trial/spec/possible-faults.ts';
 import { parseSpec } from '../../trial/spec/spec.ts';
-import { WORKLOADS } from '../../workload/registry.ts';
 import { ensureTracerBuilt } from '../../world/simulator/programs/build.ts';
 import type { WorldKind } from '../../world/traits.ts';
 import type { Runner } from '../runner.ts';
@@ -166,12 +165,11 @@ async function planBothWorlds(target: HuntTarget, runner: Runner, options: HuntP
   const obstacle = namedSystem(target).runsServers && !needsSimulator ? prepareSimulatedServers(options) : null;
   if (obstacle !== null) return { main: onProcesses, unsimulated: obstacle };
   const leftMs = budgetMs - tally.effort.wallMs;
-  const { workloads, leftOut } = onProcesses.plan;
+  const { workloads } = onProcesses.plan;
   try {
     const { hunt, refusal } = await planTraced(target, runner, {
       ...options,
       workloads,
-      unfitWorkloads: Object.fromEntries(Object.entries(leftOut).filter(([name]) => WORKLOADS.has(name))),
       mayFallBack: true,
       limitMs: Math.max(CALIBRATION_MIN_MS, needsSimulator ? leftMs : leftMs * CALIBRATION_SHARE),
     });

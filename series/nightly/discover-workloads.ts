@@ -3,14 +3,12 @@
  * once it has connected, so this starts each such system before the nightly run is planned.
  */
 
-import type { NightlyRun } from '../../history/store/nightly-run.ts';
 import { InputError } from '../../trial/input-error.ts';
 import type { Config, DiscoveredWorkloads } from '../../trial/project/config.ts';
 import { listDefaultWorkloads } from '../../trial/project/default-trials.ts';
 import { printNotes } from '../../trial/project/notes.ts';
 import { resolveEntry, specFieldsOf, type TestTarget } from '../../trial/project/project.ts';
 import { namedSystem } from '../../trial/spec/definitions.ts';
-import { storeKeyOf } from '../../trial/spec/store-key.ts';
 import { traitsOf } from '../../world/traits.ts';
 import type { Hunt } from '../hunt/hunt.ts';
 import { planHunt } from '../hunt/processes/plan.ts';
@@ -29,7 +27,6 @@ interface DiscoveryOptions {
   readonly signal: AbortSignal;
   /** The date that simulated servers see. */
   readonly date: string;
-  readonly readEarlierRuns: () => readonly NightlyRun[];
 }
 
 /** A hash, because an option may hold a secret. */
@@ -57,7 +54,7 @@ export function chooseCanaryWorkload(
 
 export async function discoverWorkloads(
   config: Config,
-  { runner, signal, date, readEarlierRuns }: DiscoveryOptions,
+  { runner, signal, date }: DiscoveryOptions,
 ): Promise<WorkloadDiscovery[]> {
   const discoveries: WorkloadDiscovery[] = [];
   for (const matrix of config.matrices) {
@@ -72,19 +69,11 @@ export async function discoverWorkloads(
     const { isDeterministic } = traitsOf(matrix);
     const target = { ...specFieldsOf(tested), nodes: matrix.nodes?.[0], faults: [], ...(isDeterministic && { date }) };
     const tally = new Tally();
-    const storeKey = storeKeyOf(target);
-    const testedEarlier = readEarlierRuns()
-      .flatMap(({ items }) => items)
-      .filter((item) => item.storeKey === storeKey && item.cell?.startsWith(`${matrix.name}/`))
-      .flatMap((item) => item.tested ?? []);
     try {
-      const plan = await planHunt(target, runner, { tally, signal, testedEarlier }, world);
+      const plan = await planHunt(target, runner, { tally, signal }, world);
       const hunt: Hunt = isDeterministic
         ? { kind: 'servers', world: 'simulator', target, bugs: [], plan }
         : { kind: 'processes', world: 'processes', target, bugs: [], plan };
-      printNotes(
-        Object.entries(plan.leftOut).map(([name, why]) => `the matrix "${matrix.name}" does without ${name}: ${why}`),
-      );
       discoveries.push({ system, settings, workloads: plan.workloads, hunt, tally });
     } catch (error) {
       if (!(error instanceof InputError)) throw error;

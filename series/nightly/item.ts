@@ -44,8 +44,6 @@ export interface ItemOptions {
   readonly known?: KnownFailures;
   /** The items of this run that have ended. A queue's worker does not know them, and shrinks nothing. */
   readonly finished?: readonly NightlyItem[];
-  /** The workloads and faults that the same item has tested in earlier runs. */
-  readonly testedEarlier?: readonly string[];
   readonly onProgress: (text: string) => void;
   readonly signal: AbortSignal;
 }

@@ -77,7 +77,6 @@ const SENTENCE_CHARS_MAX = 3000;
 export async function executeNightlyRun(plan: NightlyPlan, options: NightlyRunOptions): Promise<NightlyRun> {
   const { shard, signal, onChange, memory = NO_MEMORY, code = readTestedCode() } = options;
   const known = new KnownFailures(memory.histories, memory.expected);
-  const earlierItems = (options.earlier ?? []).flatMap((run) => run.items);
   const replayItems: NightlyItem[] = [];
   const budgetMs = Math.round(plan.budgetMs / (shard?.count ?? 1));
   const budget = new Budget(plan.items, budgetMs, options.planningMs);
@@ -154,16 +153,13 @@ export async function executeNightlyRun(plan: NightlyPlan, options: NightlyRunOp
     },
     skip: ({ id }, reason) =>
       updateItem(id, { state: 'not-run', sentence: `not run: ${reason}`.slice(0, SENTENCE_CHARS_MAX) }),
-    begin({ id, check }) {
+    begin({ id }) {
       updateItem(id, { state: 'running', startedAt: Date.now(), sentence: 'running' });
       publish();
       return {
         paths: { ...options.paths, date: plan.date },
         signal,
         known,
-        testedEarlier: earlierItems
-          .filter((item) => item.check === check && item.storeKey === items.get(id)?.storeKey)
-          .flatMap(({ tested = [] }) => tested),
         finished: record.items.filter(({ state }) => state === 'done'),
         onProgress: (text) => options.onProgress({ id }, text),
       };

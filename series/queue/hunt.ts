@@ -108,7 +108,6 @@ const summarySchema = z.object({
       isInRareCode: z.boolean().optional(),
     })
     .optional(),
-  displaced: z.array(findingSchema).optional(),
   reasons: z.array(reasonSchema),
   operations: countSchema,
   ok: countSchema,

@@ -15,12 +15,12 @@ import { messageOf } from '../../runtime/user-code/user-results.ts';
 import { maskStack } from '../../trial/masking/io-events.ts';
 import { projectRoot } from '../../trial/project/root.ts';
 import { RelativePaths } from '../../trial/relative-paths.ts';
-import type { ReplayInput } from '../../trial/run.ts';
 import { loadTrialData } from '../../trial/trial-report.ts';
 import type { StopPoint } from '../../world/simulator/debug-stops.ts';
 import type { NativeCode } from '../../world/simulator/servers/io/native-code.ts';
 import { listOwnBinaries, type OwnBinary } from './binaries.ts';
 import { planCrashes } from './crashes.ts';
+import type { ReplayInput } from './replay.ts';
 import { replayForStacks } from './replay.ts';
 import { addSourceLines } from './source-lines.ts';
 

@@ -14,20 +14,16 @@ import {
 import type { CallFrame } from '../../history/io-events.ts';
 import { parseFailureDetail } from '../../history/schemas/failure.ts';
 import { projectRoot } from '../../trial/project/root.ts';
-import type { ReplayInput } from '../../trial/run.ts';
 import { addCrashDigests } from '../../trial/verdict/crash-digests.ts';
 import { readStatement } from '../../world/lifecycle/source-files.ts';
 import type { FailedProcess, NativeCode } from '../../world/simulator/servers/io/native-code.ts';
 import { crashDigestsOf, crashReasonOf } from '../identity/crash.ts';
 import { listOwnBinaries } from './binaries.ts';
 import { LEAD_NS_MAX } from './crashes.ts';
-import { type ReplayedStacks, replayForStacks } from './replay.ts';
+import { type ReplayInput, replayForStacks } from './replay.ts';
 
 /** A shell or a supervisor exits this soon after its child has crashed. */
 const PARENT_EXIT_NS_MAX = 1e8;
-
-/** All seeds share a preflight, so one replay serves them all. */
-const preflightStacks = new WeakMap<NativeCode, ReplayedStacks>();
 
 export const lacksStack = (anomaly: Anomaly): boolean =>
   anomaly.shape === 'crash' &&
@@ -44,9 +40,7 @@ export async function identifyNativeCrashes(
     lacksStack(anomaly) ? findFailedProcess(anomaly, input.nativeCode) : undefined,
   );
   const points = new Set(ends.flatMap((end) => end?.point ?? []));
-  const replayed = preflightStacks.get(input.nativeCode) ?? (await replayForStacks(input, [...points], signal));
-  const { stacks, problem } = replayed;
-  if (input.isPreflight && problem === undefined) preflightStacks.set(input.nativeCode, replayed);
+  const { stacks, problem } = await replayForStacks(input, [...points], signal);
   if (problem !== undefined) {
     const unread = { isStackUnread: true, ...(problem === 'no-gdb' && { lacksGdb: true }) } as const;
     return addCrashDigests(verdict, (_, index) => ends[index] && unread);

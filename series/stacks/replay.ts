@@ -8,12 +8,26 @@ import { abortAfter } from '../../runtime/abort-after.ts';
 import { TaskProcess } from '../../runtime/process/task-process.ts';
 import { findProgram } from '../../systems/installed-server.ts';
 import { projectRoot } from '../../trial/project/root.ts';
-import type { ReplayInput } from '../../trial/run.ts';
+import type { SimulatedTrial } from '../../trial/simulated.ts';
 import { filesOf, type UserFileRecord } from '../../trial/spec/definitions.ts';
+import type { CompleteSpec } from '../../trial/spec/schema.ts';
 import type { StopPoint, StoppedProcess } from '../../world/simulator/debug-stops.ts';
+import type { NativeCode } from '../../world/simulator/servers/io/native-code.ts';
 import { StackReader } from './stack-reader.ts';
 
-export interface StacksTask extends Pick<ReplayInput, 'spec' | 'inherited' | 'isPreflight'> {
+/** What it takes to replay a violation of simulated servers for its stacks. */
+export interface ReplayInput extends Pick<SimulatedTrial, 'traceHash' | 'inherited'> {
+  readonly spec: CompleteSpec;
+  readonly nativeCode: NativeCode;
+}
+
+/** Undefined unless the run has noted its native code, as simulated servers do in a run with details. */
+export const buildReplayInput = (
+  spec: CompleteSpec,
+  { nativeCode, inherited, traceHash }: SimulatedTrial,
+): ReplayInput | undefined => nativeCode && { spec, inherited, traceHash, nativeCode };
+
+export interface StacksTask extends Pick<ReplayInput, 'spec' | 'inherited'> {
   readonly files: readonly UserFileRecord[];
   readonly points: readonly StopPoint[];
 }
@@ -32,7 +46,7 @@ export const limitReplay = (startedAt: number, ...signals: (AbortSignal | undefi
 const failWith = (problem: NonNullable<NativeStacks['problem']>): ReplayedStacks => ({ stacks: new Map(), problem });
 
 export async function replayForStacks(
-  { spec, inherited, traceHash, isPreflight = false }: ReplayInput,
+  { spec, inherited, traceHash }: ReplayInput,
   points: readonly StopPoint[],
   signal: AbortSignal,
 ): Promise<ReplayedStacks> {
@@ -48,7 +62,7 @@ export async function replayForStacks(
   signal.addEventListener('abort', kill);
   let hasGdbFailed = false;
   try {
-    const end = await child.run({ spec, files: filesOf(spec), inherited, isPreflight, points }, Infinity, (stopped) => {
+    const end = await child.run({ spec, files: filesOf(spec), inherited, points }, Infinity, (stopped) => {
       reader.read(stopped).catch(() => {
         hasGdbFailed = true;
         kill();

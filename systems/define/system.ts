@@ -13,9 +13,9 @@
  *     });
  */
 
-import type { Limits } from '../running-system.ts';
 import type { LevelName } from '../../checker/isolation/src/index.ts';
 import type { Json } from '../../history/operation.ts';
+import type { Limits } from '../running-system.ts';
 
 /** Returns its argument; exists only for type inference. */
 export function defineSystem<const O extends OptionDefaults = Record<never, never>>(

@@ -272,11 +272,7 @@ export class Clients {
   }
 
   /** Runs an operation while no fault is active. Its timeout grows with the number of earlier `failures`. */
-  runFaultFree(
-    client: TrialClient,
-    invocation: Invocation,
-    failures = 0,
-  ): Coroutine<ClientAnswer> {
+  runFaultFree(client: TrialClient, invocation: Invocation, failures = 0): Coroutine<ClientAnswer> {
     return awaitCallback((done) => {
       const invokedAt = this.#trial.system.world.clock.now();
       const onAnswer = (answer: ClientAnswer) => done(this.#markTimeout(answer, invokedAt, failures));

@@ -26,7 +26,11 @@ export function runConcurrently(tasks: readonly Coroutine<unknown>[]): Coroutine
 }
 
 /** Runs the coroutine to its end, or until `isCancelled` says so. */
-export function runCoroutine(coroutine: Coroutine<unknown>, done: () => void, isCancelled = (): boolean => false): void {
+export function runCoroutine(
+  coroutine: Coroutine<unknown>,
+  done: () => void,
+  isCancelled = (): boolean => false,
+): void {
   const resume = (result: unknown): void => {
     if (isCancelled()) return;
     const next = coroutine.next(result);

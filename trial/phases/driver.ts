@@ -11,7 +11,6 @@
  * the simulator), so the same code runs in real and in virtual time. trial/verdict/ turns the result into an outcome.
  */
 
-import type { PreflightMismatch } from '../../checker/verdict.ts';
 import type { Operation } from '../../history/operation.ts';
 import type { SeenSites } from '../../history/schemas/seen-sites.ts';
 import { MS } from '../../history/time-units.ts';
@@ -24,8 +23,8 @@ import { WorkloadRun } from '../../workload/run.ts';
 import type { Workload } from '../../workload/workload.ts';
 import type { FaultHook, NodeId } from '../../world/world.ts';
 import { BulkKeys } from '../shapes/bulk.ts';
-import type { ShapeFindings } from '../shapes/findings.ts';
 import { checkLengths, suggestPlainData } from '../shapes/check-lengths.ts';
+import type { ShapeFindings } from '../shapes/findings.ts';
 import type { ShapeFailure } from '../shapes/insist.ts';
 import { fitShapes, keysMaxOf } from '../shapes/limits.ts';
 import { systemOf } from '../spec/definitions.ts';
@@ -35,15 +34,14 @@ import type { CompleteSpec } from '../spec/schema.ts';
 import { trialTraits } from '../spec/traits.ts';
 import { Clients, type DriverRecorder, type TrialContext } from './clients.ts';
 import { awaitCallback, type Coroutine, runCoroutine } from './coroutine.ts';
+import { Deadlines } from './deadlines.ts';
 import { FinalFaults } from './final-faults.ts';
 import { type FinalReads, foundEverything, runFinalReads } from './final-reads.ts';
 import { runFinalWatches } from './final-watches.ts';
 import { MainPhase } from './main-phase.ts';
-import { type Outage, OutageClock } from './outages/outage-clock.ts';
-import { Deadlines } from './deadlines.ts';
 import { buildMismatch } from './mismatch.ts';
-import { type PreflightResult, runPreflight } from './preflight.ts';
-import type { ServingNodeCounts } from './probe.ts';
+import { type Outage, OutageClock } from './outages/outage-clock.ts';
+import { type PreflightResult, runPreflight, type SeparatePreflight } from './preflight.ts';
 import {
   awaitLateReplies,
   awaitOtherRoles,
@@ -200,8 +198,8 @@ export class Driver {
    * Starts the trial. `onFinished` is called once. If the world has faults from its first event on, the caller runs the
    * preflight separately, and passes its result.
    */
-  start(earlierPreflight?: PreflightResult): void {
-    Object.assign(this.#result, earlierPreflight);
+  start({ servingNodes, ...found }: SeparatePreflight = {}): void {
+    Object.assign(this.#result, found, servingNodes && { servingNodeCounts: new Map(servingNodes) });
     this.#run(this.#runPhases());
   }
 
@@ -391,7 +389,8 @@ export class Driver {
 
   *#checkBulkKeys(): Coroutine {
     const { finalReads, recoveredAfterNs, servingNodeCounts } = this.#result;
-    if (this.#trial.clients.shaped === undefined || finalReads?.unreadable !== null || recoveredAfterNs === null) return;
+    if (this.#trial.clients.shaped === undefined || finalReads?.unreadable !== null || recoveredAfterNs === null)
+      return;
     const unreadable = yield* this.#bulk.check(this.#currentMembers(), servingNodeCounts);
     this.#result.finalReads = { ...finalReads, unreadable };
   }
@@ -437,7 +436,10 @@ export class Driver {
       (yield* awaitOtherRoles(this.#trial, this.#intactNodes(), since)) ??
       (yield* this.#provesByConnecting()
         ? recoverByConnecting(this.#trial)
-        : this.#probeWith(workload.agreesInMs === null ? workload.unconditionalKinds() : workload.kinds().reads, since));
+        : this.#probeWith(
+            workload.agreesInMs === null ? workload.unconditionalKinds() : workload.kinds().reads,
+            since,
+          ));
     if (outage === null) this.#result.recoveredAfterNs ??= system.world.clock.now() - this.#result.healedAt;
     else this.#recordOutage(outage);
     return outage === null;

@@ -158,7 +158,11 @@ class FinalReader {
         }
         return null;
       }
-      yield* deadlines.retry(readOn, { since: () => progressAt, limitMs: this.#waitMs, pauseNs: () => BEHIND_PAUSE_NS });
+      yield* deadlines.retry(readOn, {
+        since: () => progressAt,
+        limitMs: this.#waitMs,
+        pauseNs: () => BEHIND_PAUSE_NS,
+      });
     }
   }
 

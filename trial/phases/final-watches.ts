@@ -19,9 +19,9 @@ import { MS } from '../../history/time-units.ts';
 import type { NodeId } from '../../world/world.ts';
 import { buildJudgeOptions } from '../verdict/judging.ts';
 import type { TrialClient, TrialContext } from './clients.ts';
-import { type Coroutine, runConcurrently, sleep } from './coroutine.ts';
+import { type Coroutine, runConcurrently } from './coroutine.ts';
 import type { FinalReads } from './final-reads.ts';
-import { type AnsweredCall, PROBE_PAUSE_NS, runProbe, type ServingNodeCounts } from './probe.ts';
+import { type AnsweredCall, runProbe, type ServingNodeCounts } from './probe.ts';
 import { countRequiredNodes } from './replica-reads.ts';
 
 const PAUSE_NS = { first: 10 * MS, max: 1000 * MS };

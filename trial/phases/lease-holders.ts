@@ -8,7 +8,7 @@ import { isAcquire } from '../../history/declarations/questions.ts';
 import type { Completion, Invocation } from '../../history/operation.ts';
 import { MS } from '../../history/time-units.ts';
 import type { Connection } from '../../systems/running-system.ts';
-import { HOLD_TIMES_PER_TENURE, isGranted, isRenewedKey, PREFLIGHT_KEYS } from '../../workload/kept-leases.ts';
+import { HOLD_TIMES_PER_TENURE, isGranted, isRenewedKey } from '../../workload/kept-leases.ts';
 import type { Clock } from '../../world/world.ts';
 
 interface Hold extends Pick<Invocation, 'key' | 'value'> {
@@ -36,7 +36,7 @@ export class LeaseHolders {
     const now = this.#clock.now();
     let hasAnyHoldEnded = this.#holds.delete(holdId);
     const isGrant = isAcquire({ f }) && isGranted(answer);
-    if (isGrant && (isRenewedKey(key) || key === PREFLIGHT_KEYS.renewed))
+    if (isGrant && isRenewedKey(key))
       this.#renewedUntil.set(connection, now + (HOLD_TIMES_PER_TENURE + 1) * this.#holdNs);
     if (isGrant) this.#holds.set(holdId, { key, value, connection, expiresAt: now + this.#holdNs });
     for (const [oldest, { expiresAt }] of this.#holds) {

@@ -8,25 +8,29 @@
  */
 
 import { isDeepStrictEqual } from 'node:util';
-import { formatClientCall } from '../../checker/explain/client-call.ts';
-import { shortJson } from '../../checker/models/history-model.ts';
 import { modelTraits } from '../../checker/models/registry.ts';
 import type { PreflightMismatch } from '../../checker/verdict.ts';
 import { expectedValueOf } from '../../history/declarations/keys-and-values.ts';
-import { isCompareAndSet, isDelete, isTransaction } from '../../history/declarations/questions.ts';
+import { isCompareAndSet } from '../../history/declarations/questions.ts';
 import type { Json } from '../../history/operation.ts';
+import type { Reason } from '../../history/reasons/reason.ts';
 import { MS } from '../../history/time-units.ts';
-import { buildDelete, operationKindOf } from '../../workload/operation-kinds.ts';
 import type { Limits } from '../../systems/running-system.ts';
-import type { NodeId } from '../../world/world.ts';
+import { buildDelete, operationKindOf } from '../../workload/operation-kinds.ts';
 import { modelOf, systemOf } from '../spec/definitions.ts';
-import { trialTraits } from '../spec/traits.ts';
 import { checksForMissingData } from '../verdict/judging.ts';
 import type { TrialClient, TrialContext } from './clients.ts';
-import { type Coroutine, sleep } from './coroutine.ts';
+import type { Coroutine } from './coroutine.ts';
 import { buildMismatch } from './mismatch.ts';
 import { type PreflightPause, pacePreflight } from './preflight-retries.ts';
-import { type AnsweredCall, findServingNodes, type ProbeSurvey, probeNodes, runProbe, type ServingNodeCounts } from './probe.ts';
+import {
+  type AnsweredCall,
+  findServingNodes,
+  type ProbeSurvey,
+  probeNodes,
+  runProbe,
+  type ServingNodeCounts,
+} from './probe.ts';
 import { EXPECTED_FOR_UNWRITTEN, ReadBackCheck } from './read-back.ts';
 import { countServingNodes } from './serving-nodes.ts';
 import { tryWatch } from './try-watch.ts';
@@ -39,6 +43,13 @@ export interface PreflightResult {
   readonly unservedChange?: string | undefined;
   /** The lengths beyond which the client has answered `NotDone`. */
   readonly refusedLengths?: Limits | undefined;
+}
+
+/** What a trial that was only a preflight passes on to others, as plain data. */
+export interface SeparatePreflight extends Omit<PreflightResult, 'servingNodeCounts'> {
+  readonly servingNodes?: readonly (readonly [kind: string, count: number])[] | undefined;
+  /** Why the simulator cannot run the nodes. */
+  readonly refusal?: Reason | undefined;
 }
 
 /** How long a store that answers everything may take to show a write, unless it may be late. */
@@ -71,7 +82,9 @@ function* awaitFirstChange(trial: TrialContext, pause: PreflightPause): Coroutin
     workload.useNewProbeKey();
     yield* probeNodes(trial, clients.nodes, kinds, survey, round);
     const [failed] = survey.get(kinds[0] ?? '')?.values() ?? [];
-    return !failed || kinds.some((kind) => findServingNodes(survey, kind).length > 0) ? null : buildMismatch(trial, failed);
+    return !failed || kinds.some((kind) => findServingNodes(survey, kind).length > 0)
+      ? null
+      : buildMismatch(trial, failed);
   }
   return (yield* deadlines.retry(attempt, { pauseNs: pause })) === null ? undefined : kinds[0];
 }
@@ -189,8 +202,7 @@ class PreflightAttempts {
   observe(exchange: AnsweredCall): void {
     const { invocation, answer } = exchange;
     const expected = answer.isMistake ? 'an answer' : this.readBack.observe(exchange);
-    if (expected !== null)
-      this.definiteError ??= buildMismatch(this.#trial, exchange, expected);
+    if (expected !== null) this.definiteError ??= buildMismatch(this.#trial, exchange, expected);
     const kind = operationKindOf(invocation);
     const casExpected = expectedValueOf(invocation);
     const isRefused =
@@ -218,6 +230,8 @@ class PreflightAttempts {
   /** What has not worked yet; null if everything has. */
   findUnresolved(): PreflightMismatch | null {
     const { missed } = this.readBack;
-    return this.findFailingOperation() ?? (missed && buildMismatch(this.#trial, missed, missed.expected, NEVER_READ_BACK));
+    return (
+      this.findFailingOperation() ?? (missed && buildMismatch(this.#trial, missed, missed.expected, NEVER_READ_BACK))
+    );
   }
 }

@@ -84,8 +84,6 @@ export const EXPECTED_FOR_UNWRITTEN = 'null for a key that was never written';
 export class ReadBackCheck {
   /** The latest read that missed a write. Null again, for good, once any read has shown one. */
   missed: (AnsweredCall & { readonly expected: string }) | null = null;
-  /** Whether a read has answered in the documented form, rightly or not. An empty answer for a new key shows none. */
-  hasSeenRightForm = false;
   readonly #kind: ModelTraits['readBack'];
   readonly #form: ReadForm | null;
   /** The values that may have been written to each key. */
@@ -154,7 +152,6 @@ export class ReadBackCheck {
     const form = describeAnswerLayout(invocation);
     if (entries === null) return form;
     const values = new Map(entries);
-    this.hasSeenRightForm ||= entries.some(([, value]) => typeof value === 'number');
     const written = [...this.#written.keys()].filter((key) => touchesKey(invocation, key));
     for (const key of new Set([...values.keys(), ...written])) {
       // The answer may repeat a key that the call names, with null for its value.
@@ -175,9 +172,6 @@ export class ReadBackCheck {
     const written = this.#written.get(key);
     const isEmpty = found === null || isDeepStrictEqual(found, form.empty);
     if (written === undefined && isEmpty) return null;
-    // Outside a transaction, null is no list and no sum, but what a register's `read` says about the key of a set.
-    const allowsNull = form.empty === null || isTransaction(exchange.invocation);
-    this.hasSeenRightForm ||= found === null ? allowsNull : form.hasRightType(found, written ?? [0]);
     if (written === undefined) return EXPECTED_FOR_UNWRITTEN;
     const expected = form.describeExpected(written);
     if (found !== null && !form.hasRightType(found, written)) return expected;

@@ -9,17 +9,10 @@ import type { NodeId } from '../../world/world.ts';
 import { systemOf } from '../spec/definitions.ts';
 import { trialTraits } from '../spec/traits.ts';
 import type { TrialClient, TrialContext } from './clients.ts';
-import { awaitCallback, type Coroutine, sleep } from './coroutine.ts';
+import { awaitCallback, type Coroutine } from './coroutine.ts';
 import type { Majority } from './outages/majority.ts';
 import type { Outage } from './outages/outage-clock.ts';
-import {
-  type AnsweredCall,
-  findServingNodes,
-  PROBE_PAUSE_NS,
-  type ProbeSurvey,
-  probeNodes,
-  type ServingNodeCounts,
-} from './probe.ts';
+import { type AnsweredCall, findServingNodes, type ProbeSurvey, probeNodes, type ServingNodeCounts } from './probe.ts';
 
 /** The nodes that did not serve again within the recovery time. */
 export interface RecoveryOutage {

@@ -33,11 +33,18 @@ export function* countServingNodes(
   const isDemanded = (kind: string): boolean =>
     !leaderOnly || (leaderOnly === 'writes' && canOnlyRead && reads.includes(kind));
   const counted = workload.unconditionalKinds();
-  const others = hasTrustedClient || clients.nodes.length === 1 ? [] : [...changes, ...(workload.deletes ? ['delete'] : [])];
+  const others =
+    hasTrustedClient || clients.nodes.length === 1 ? [] : [...changes, ...(workload.deletes ? ['delete'] : [])];
   const demanded = [...new Set([...counted, ...others])].filter(isDemanded);
   const [watchKind] = workload.traits.followsFeed ? reads : [];
   function* takeSurvey(nodes: readonly string[], kinds: readonly string[], round: number, survey: ProbeSurvey) {
-    yield* probeNodes(trial, nodes, kinds.filter((kind) => kind !== watchKind), survey, round && round + EXTRA_FAILURES);
+    yield* probeNodes(
+      trial,
+      nodes,
+      kinds.filter((kind) => kind !== watchKind),
+      survey,
+      round && round + EXTRA_FAILURES,
+    );
     if (watchKind !== undefined && kinds.includes(watchKind)) yield* surveyWatches(trial, nodes, survey);
     return survey;
   }
@@ -58,7 +65,9 @@ export function* countServingNodes(
   const undecided = counted.filter((kind) => isDemanded(kind) && counts.get(kind) !== clients.nodes.length);
   if (undecided.length === 0) return counts;
   // Each probe of a silent node takes a whole timeout.
-  const nodes = clients.nodes.filter((node) => [...first.values()].some((all) => all.get(node)?.answer.outcome !== 'info'));
+  const nodes = clients.nodes.filter((node) =>
+    [...first.values()].some((all) => all.get(node)?.answer.outcome !== 'info'),
+  );
   const surveys: ProbeSurvey[] = [];
   for (const round of [0, 1]) {
     yield* sleep(system.world.clock, SURVEY_PAUSE_NS);

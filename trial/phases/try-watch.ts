@@ -14,7 +14,6 @@ import {
   WATCH_ANSWER_FORM,
 } from '../../history/declarations/watches.ts';
 import type { Invocation } from '../../history/operation.ts';
-import { MS } from '../../history/time-units.ts';
 import type { TrialClient, TrialContext } from './clients.ts';
 import type { Coroutine } from './coroutine.ts';
 import { type FollowedWatch, followWatch, writeThroughAnyNode } from './final-watches.ts';

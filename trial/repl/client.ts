@@ -11,6 +11,7 @@ import { kv } from '../../workload/kv.ts';
 import { WorkloadRun } from '../../workload/run.ts';
 import type { NodeId } from '../../world/world.ts';
 import { Clients, type DriverRecorder, type TrialClient, type TrialContext } from '../phases/clients.ts';
+import { Deadlines } from '../phases/deadlines.ts';
 import type { CompleteSpec } from '../spec/schema.ts';
 import type { ReplFaults } from './faults.ts';
 import type { ReplNodes } from './nodes.ts';
@@ -32,7 +33,11 @@ export class ReplClient {
     };
     const workload = new WorkloadRun({ ...kv, last: () => kv.last([...this.#readAtEnd]) }, spec);
     const parts = { spec, system, recorder, workload };
-    this.trial = { ...parts, clients: new Clients(parts) };
+    this.trial = {
+      ...parts,
+      clients: new Clients(parts),
+      deadlines: new Deadlines(system.world.clock, spec.recoveryMs),
+    };
     this.#client = this.trial.clients.all[0] as TrialClient;
     this.#nodes = nodes;
     this.#faults = faults;

@@ -85,7 +85,9 @@ class TestKeys {
   listSteps(name: keyof Lengths, workloadKeyBytes = 0): number[] {
     const { spec, workload } = this.#trial;
     const { shapes, isForUserWorkload } = this.#encoding;
-    const keySteps = workloadKeyBytes ? [...KEY_STEPS.filter((bytes) => bytes < workloadKeyBytes), workloadKeyBytes] : [];
+    const keySteps = workloadKeyBytes
+      ? [...KEY_STEPS.filter((bytes) => bytes < workloadKeyBytes), workloadKeyBytes]
+      : [];
     const wanted = name === 'keyBytes' ? [...keySteps, ...(shapes.bulkKeyBytes ?? [])] : (shapes.valueBytes ?? []);
     if (wanted.length === 0 || (isForUserWorkload && name === 'keyBytes')) return [];
     const shortest = name === 'valueBytes' && !isForUserWorkload ? [SHORTEST_VALUE_BYTES] : [];
@@ -96,7 +98,8 @@ class TestKeys {
   }
 
   createAttempt(lengths: Lengths, isShortText: boolean): Attempt {
-    if (this.#trial.workload.traits.hasOwnRules) return (client, failures) => this.#tryUserWrite(client, lengths, failures);
+    if (this.#trial.workload.traits.hasOwnRules)
+      return (client, failures) => this.#tryUserWrite(client, lengths, failures);
     return (client, failures) =>
       isShortText ? this.#tryText(client, lengths, failures) : this.#tryLengths(client, lengths, failures);
   }

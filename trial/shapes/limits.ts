@@ -28,16 +28,18 @@ export function keysMaxOf(spec: CompleteSpec): number | undefined {
 
 /** A length beyond a limit becomes the limit itself. */
 export function fitShapes(wanted: Shapes, { keyBytes = Infinity, valueBytes = Infinity, keyCount }: Limits): Shapes {
-  const fit = (lengths: readonly number[] = [], min: number, max: number): number[] =>
+  const _fit = (lengths: readonly number[] = [], min: number, max: number): number[] =>
     max < min ? [] : [...new Set(lengths.map((bytes) => Math.min(bytes, max)))];
   const bulkKeys = Math.min(wanted.bulkKeys ?? 0, keyCount === undefined ? Infinity : keyCount - reserveOf(keyCount));
   const fitted = {
     keyPrefixBytes: Math.min(wanted.keyPrefixBytes ?? 0, keyBytes - PLAIN_KEY_BYTES_MAX),
-    valueBytes: fit(wanted.valueBytes, SHORTEST_VALUE_BYTES, valueBytes),
+    valueBytes: it(wanted.valueBytes, SHORTEST_VALUE_BYTES, valueBytes),
     bulkKeys,
-    bulkKeyBytes: bulkKeys > 0 ? fit(wanted.bulkKeyBytes, SHORTEST_KEY_BYTES, keyBytes) : [],
+    bulkKeyBytes: bulkKeys > 0 ? it(wanted.bulkKeyBytes, SHORTEST_KEY_BYTES, keyBytes) : [],
   };
-  return Object.fromEntries(Object.entries(fitted).filter(([, part]) => (Array.isArray(part) ? part.length : part) > 0));
+  return Object.fromEntries(
+    Object.entries(fitted).filter(([, part]) => (Array.isArray(part) ? part.length : part) > 0),
+  );
 }
 
 /** "a key of 300 bytes and a value that was a text of 24 bytes". Empty for plain data. */

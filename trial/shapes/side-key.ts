@@ -36,7 +36,12 @@ export class SideKey {
   *write(client: TrialClient, failures = 0): Coroutine<AnsweredCall> {
     // The checker tells writes apart by their values, and an earlier try with the same value adds nothing.
     this.#unrecorded = [];
-    const written = yield* this.#change(client, { f: 'write', key: this.key, value: this.#value }, this.#value, failures);
+    const written = yield* this.#change(
+      client,
+      { f: 'write', key: this.key, value: this.#value },
+      this.#value,
+      failures,
+    );
     this.isWritten = written.answer.outcome === 'ok';
     this.isUnsettled ||= written.answer.outcome === 'info';
     return written;
@@ -50,7 +55,12 @@ export class SideKey {
   /** A compare-and-set from the written value to another. Only for a key that is written and settled. */
   *replace(client: TrialClient, failures: number): Coroutine<AnsweredCall> {
     const next = this.#value + 1;
-    const replaced = yield* this.#change(client, { f: 'cas', key: this.key, value: [this.#value, next] }, next, failures);
+    const replaced = yield* this.#change(
+      client,
+      { f: 'cas', key: this.key, value: [this.#value, next] },
+      next,
+      failures,
+    );
     if (replaced.answer.outcome === 'ok' && replaced.answer.result === false) this.wrongResult = false;
     return replaced;
   }

@@ -3,11 +3,27 @@
 import type { SentShapes, Verdict } from '../../checker/verdict.ts';
 import { keysOf, listWrites } from '../../history/declarations/keys-and-values.ts';
 import type { Operation } from '../../history/operation.ts';
+import { formatCount } from '../../runtime/text.ts';
 import { withoutUndefined } from '../../trial/project/project.ts';
+import type { DriveResult } from '../phases/driver.ts';
 import type { ShapeFindings } from './findings.ts';
 
 const ANOMALIES_MAX = 20;
 const OPERATIONS_MAX = 3;
+
+/** A clause for each part of the planned shapes that the store did not get. */
+export function describeUnsentShapes({ refusedLengths = {}, shaped }: DriveResult): string[] {
+  const { written = 0, unwritten = 0 } = shaped?.bulk ?? {};
+  const describe = (what: string, bytes: number | undefined): string[] =>
+    bytes === undefined
+      ? []
+      : [`no ${bytes ? `${what} over ${formatCount(bytes)} bytes` : `long ${what}`} (the client said NotDone)`];
+  return [
+    ...describe('keys', refusedLengths.keyBytes),
+    ...describe('values', refusedLengths.valueBytes),
+    ...(unwritten > 0 ? [`only ${formatCount(written)} bulk keys (the store took no more in time)`] : []),
+  ];
+}
 
 export function summarizeShapes(
   { anomalies }: Verdict,

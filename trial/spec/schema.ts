@@ -100,11 +100,8 @@ export const specSchema = z.strictObject({
    * Recovery and the final reads follow. `--fail-fast` and hunts of servers set it.
    */
   stopsEarly: z.boolean().optional(),
-  /**
-   * A hunt has chosen the workload by the names of the client's methods. The preflight then also sends the workload's
-   * example.
-   */
-  guessedWorkload: z.boolean().optional(),
+  /** The trial ends after its preflight. A simulated `defineNode` or Maelstrom node gets one such trial per command. */
+  onlyPreflight: z.boolean().optional(),
   /** The shortest and the longest time that a drawn fault lasts. Default: short and long ones. */
   faultTimeMs: z
     .tuple([z.number().int().min(1), z.number().int().max(28_800_000)])

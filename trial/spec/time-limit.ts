@@ -2,6 +2,9 @@
 
 import { MS } from '../../history/time-units.ts';
 import { crashPointOf } from '../../nemesis/crash-point.ts';
+import { stepBackNsOf } from '../../nemesis/faults/machine/wall-clock.ts';
+import { shiftsClocks } from '../../nemesis/lookup.ts';
+import { paramsOf } from '../../nemesis/scheduling/params.ts';
 import { SERVICE_PERIOD_NS } from '../../nemesis/scheduling/service-wait.ts';
 import { systemOf } from './definitions.ts';
 import { countFinalFaults } from './final-faults.ts';
@@ -11,19 +14,19 @@ import { trialTraits } from './traits.ts';
 /** The preflight, the recovery and the final reads may each take `recoveryMs`. */
 const WAITING_PHASES = 3;
 
-/** The usual limit for a stage of loading bulk keys, and how long their check may take beyond the recovery time. */
-export const BULK_LOAD_MS = 10_000;
+/** The limit for a stage of loading bulk keys, and how long their check may take beyond the recovery time. */
+export const BULK_LOAD_MS = 20_000;
 export const BULK_CHECK_MS = 30_000;
-/** The preflight's writes and reads, and the trial's writes, deletes and reads. */
-const CALLS_PER_BULK_KEY = 4.5;
-/** Those of the preflight's lengths, and of its spare keys. */
-const SHAPE_PREFLIGHT_CALLS = 800;
+/** A write and a read of each, and deletes and further reads of some. */
+const CALLS_PER_BULK_KEY = 2.5;
+/** Those that try the lengths, and those of the spare keys. */
+const OTHER_SHAPE_CALLS = 1200;
 
 /** About how many calls a spec's shapes add to its trial. */
 export const countShapeCalls = ({ shapes, largeValues }: CompleteSpec): number =>
   shapes === undefined || largeValues === false
     ? 0
-    : SHAPE_PREFLIGHT_CALLS + Math.ceil(CALLS_PER_BULK_KEY * (shapes.bulkKeys ?? 0));
+    : OTHER_SHAPE_CALLS + Math.ceil(CALLS_PER_BULK_KEY * (shapes.bulkKeys ?? 0));
 
 /**
  * Some faults wait for the system to serve again, or linger after a wait for a failover. Returns the time that this
@@ -76,14 +79,16 @@ function outageWaitsMs(spec: CompleteSpec): number {
     .reduce<number>((sum, limitNs = Infinity) => sum + Math.max(0, spec.recoveryMs - Math.ceil(limitNs / MS)), 0);
 }
 
+/** After each fault of a wall clock, the store may wait for it to catch up. */
+const clockWaitsMs = ({ schedule }: CompleteSpec): number =>
+  schedule.filter(shiftsClocks).reduce((sum, fault) => sum + stepBackNsOf(paramsOf(fault), fault.durationNs) / MS, 0);
+
 /** How long a trial's phases may take together on a slow but working system. */
 export function longestTrialMs(spec: CompleteSpec): number {
   const startMs = spec.nodes * (spec.startMs ?? spec.definitions.systems.get(spec.system)?.startMs ?? 0);
-  const mainMs = spec.timeMs + (spec.overtimeMs ?? 0) + serviceWaitsMs(spec) + outageWaitsMs(spec);
+  const mainMs = spec.timeMs + (spec.overtimeMs ?? 0) + serviceWaitsMs(spec) + outageWaitsMs(spec) + clockWaitsMs(spec);
   const hasShapes = (spec.shapes ?? spec.valueBytes) !== undefined;
-  const shapesMs = hasShapes
-    ? startMs + 10 * BULK_LOAD_MS + 2 * BULK_CHECK_MS + 2 * WAITING_PHASES * spec.recoveryMs
-    : 0;
+  const shapesMs = hasShapes ? 7 * BULK_LOAD_MS + 2 * BULK_CHECK_MS + WAITING_PHASES * spec.recoveryMs : 0;
   return (
     startMs + shapesMs + mainMs + (1 + countFinalFaults(spec)) * WAITING_PHASES * spec.recoveryMs + spec.check.timeMs
   );

@@ -32,7 +32,6 @@ import { resolveOperations } from '../../workload/registry.ts';
 import type { RefusedCall } from '../../world/refused-call.ts';
 import type { InvariantViolation } from '../../world/simulator/watch.ts';
 import type { DriveResult } from '../phases/driver.ts';
-import { RENEWAL_UNANSWERED } from '../phases/renewals/try-renewal.ts';
 import { systemOf, workloadOf } from '../spec/definitions.ts';
 import { lacksHoldTime } from '../spec/hold-time.ts';
 import type { CompleteSpec } from '../spec/schema.ts';
@@ -45,6 +44,7 @@ import { isMissedDeadline } from './missed-deadline.ts';
 import { assessRecovery } from './phase-findings.ts';
 import { markIneffectiveCuts } from './power-cuts.ts';
 import { explainRefusals } from './refusals.ts';
+import { listRenewals, metNoFault } from './renewals.ts';
 import { addSanitizerReports, isSanitizerReport } from './sanitizer-reports.ts';
 import { explainUnprefixedKeys } from './unprefixed-keys.ts';
 
@@ -253,7 +253,7 @@ function hasRunToEnd(spec: CompleteSpec, { abandoned, clientMismatch, neverServe
 
 function whyPreflightFailed({ spec, drive, unconnected = [] }: Assessment): Reasons | false {
   if (drive?.clientMismatch === undefined) return false;
-  const reasons = preflightReasons(drive.clientMismatch, drive.isMethodForeign);
+  const reasons = preflightReasons(drive.clientMismatch);
   if (systemOf(spec).roles === undefined || unconnected.length === 0) return reasons;
   return [...reasons, `${describeNeverConnected(unconnected)}: see the logs under "nodes" in the results folder`];
 }
@@ -275,8 +275,11 @@ function whyHistoryUnreliable(
 }
 
 /** A lock that never refuses makes its callers wait, and may make its owner wait too. */
-function whyRenewalHung({ drive, operations }: Assessment): Reasons | false {
-  return drive?.renewalObstacle === RENEWAL_UNANSWERED && !lacksRefusal(operations) && [because('renewal-unanswered')];
+function whyRenewalHung({ operations, faults }: Assessment): Reasons | false {
+  const renewals = listRenewals(operations);
+  const hasHung =
+    renewals.every(({ outcome }) => outcome === 'info') && renewals.some((one) => metNoFault(one, faults));
+  return hasHung && !lacksRefusal(operations) && [because('renewal-unanswered')];
 }
 
 function whyClosingFailed({ faults, operations }: Assessment): Reasons | undefined {
@@ -399,7 +402,7 @@ function withoutFindings({ model, judging, statistics }: Verdict, outcome: Trial
   };
 }
 
-function preflightReasons(mismatch: PreflightMismatch, isForeign = false): (Reason | string)[] {
+function preflightReasons(mismatch: PreflightMismatch): (Reason | string)[] {
   const { call, node, got, expected, place, hint } = mismatch;
   return [
     onOneLine(
@@ -408,7 +411,6 @@ function preflightReasons(mismatch: PreflightMismatch, isForeign = false): (Reas
         call,
         node,
         got: truncate(got, 200),
-        ...(isForeign && { method: 'foreign' }),
       }),
     ),
     escapeToOneLine(`expected ${expected}${place === null ? '' : ` (see ${place})`}`),

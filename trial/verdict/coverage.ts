@@ -14,7 +14,7 @@ import { whyNoSocketOwners } from '../../world/processes/supervisor/sockets.ts';
 import { traitsOf } from '../../world/traits.ts';
 import type { DatagramCounts, NodeId, World } from '../../world/world.ts';
 import type { DriveResult } from '../phases/driver.ts';
-import { shapesOf } from '../shapes/shapes.ts';
+import { describeUnsentShapes } from '../shapes/summary.ts';
 import { modelOf, systemOf, workloadOf } from '../spec/definitions.ts';
 import { supportsDelete } from '../spec/deletes.ts';
 import { isFileName } from '../spec/file-name.ts';
@@ -123,13 +123,14 @@ export class CoverageCounter {
     const untargetedRoles = roles?.filter(
       ({ nodes }) => !effective.some(({ targets }) => targets.some((node) => nodes.includes(node))),
     );
-    const noDeletes = this.methods.has('delete') && !main.some(isDelete) ? whyNoDeletes(spec, drive) : null;
+    const noDeletes = this.methods.has('delete') && !main.some(isDelete) ? whyNoDeletes(spec) : null;
     const { skipped = [] } = drive;
     const called = collectFunctionNames(operations);
     // A built-in client has the methods of all workloads.
     const userMethods = isFileName(spec.system) ? [...this.methods] : [];
     const uncalled = userMethods.filter((name) => !called.has(name) && (!isDelete({ f: name }) || noDeletes === null));
-    const valueLengths = shapesOf(spec)?.valueBytes;
+    const valueLengths = drive.shaped?.encoding.shapes.valueBytes;
+    const unsent = describeUnsentShapes(drive);
     const { written = 0, unchecked = written } = drive.shaped?.bulk ?? {};
     const impossible = listImpossibleEffects(spec, this.#killLosesUnsynced);
     const platformGaps = listPlatformGaps(spec, effective, this.#unwatchedNodes);
@@ -150,6 +151,8 @@ export class CoverageCounter {
       ...(skipped.length > 0 && { skippedOperations: skipped }),
       ...(uncalled.length > 0 && { uncalledMethods: uncalled }),
       ...(valueLengths && { valueBytes: Math.max(...valueLengths) }),
+      ...(unsent.length > 0 && { noLargeValues: unsent.join('; ') }),
+      ...(drive.refusedLengths && !drive.shaped?.bulk?.unwritten && { largeValuesRefused: true }),
       ...(drive.seenSites && { sites: drive.seenSites }),
       ...(noDeletes !== null && { noDeletes }),
       ...(this.#dependantExits.size > 0 && { dependantExits: Object.fromEntries(this.#dependantExits) }),
@@ -192,12 +195,10 @@ function listImpossibleEffects(spec: CompleteSpec, doesKillLoseUnsynced: boolean
 }
 
 /** Null for a built-in workload that has nothing to delete, such as that of a queue. */
-function whyNoDeletes(spec: CompleteSpec, { unusableDelete }: DriveResult): string | null {
+function whyNoDeletes(spec: CompleteSpec): string | null {
   const { deletePercent, hasOwnRules } = workloadOf(spec).traits;
   if (deletePercent === 0) return hasOwnRules ? 'the workload sent no delete' : null;
   if (!supportsDelete(modelOf(spec))) return 'the model may not know delete';
-  if (unusableDelete !== undefined)
-    return `when a written key was deleted in the preflight, ${unusableDelete.call} ${unusableDelete.got}`;
   return spec.deletes ? 'too few operations' : 'deletes are off';
 }
 

@@ -13,13 +13,16 @@ import type { FaultParams, FaultRecord } from '../../history/trial-records.ts';
 import { crashPointOf, reachedSiteOf } from '../../nemesis/crash-point.ts';
 import { blocksLinks, crashesNodes, delaysMessages, filtersMessages, losesMessages } from '../../nemesis/lookup.ts';
 import { paramsOf } from '../../nemesis/scheduling/params.ts';
+import { isGranted } from '../../workload/kept-leases.ts';
 import { CLIENTS } from '../../world/roles.ts';
 import type { DriveResult } from '../phases/driver.ts';
+import { findRenewalObstacle } from '../phases/renewals/obstacle.ts';
 import { modelOf, systemOf, workloadOf } from '../spec/definitions.ts';
 import { lacksHoldTime } from '../spec/hold-time.ts';
 import type { CompleteSpec } from '../spec/schema.ts';
 import { trialTraits } from '../spec/traits.ts';
 import { describeSparedFiles, markIneffectiveCuts } from './power-cuts.ts';
+import { listRenewals } from './renewals.ts';
 import { hasSurvivingWrites } from './surviving-writes.ts';
 
 /** A script asks only about its own calls, and a correct store may refuse some of them. One must succeed. */
@@ -51,7 +54,7 @@ export function classifyGaps(
   const vacuous = findNodesOutsideCluster(spec, coverage);
   const allowed = spec.byHand ? [createGap('only-typed')] : [];
   if (lacksHoldTime(spec)) allowed.push(createGap('exclusion-unchecked'));
-  if (drive?.renewalObstacle) allowed.push(createGap('no-renewal', drive.renewalObstacle));
+  if (drive !== null) allowed.push(...describeMissingRenewals(spec, operations));
   if (spec.script !== undefined) allowed.push(createGap('only-script'));
   if (spec.script !== undefined && !coverage?.load?.ok) vacuous.push(because('script-unanswered'));
   for (const reason of untested) {
@@ -72,6 +75,7 @@ export function classifyGaps(
     vacuous,
     allowed: [
       ...allowed,
+      ...(coverage?.noLargeValues === undefined ? [] : [createGap('shape-refused', coverage.noLargeValues)]),
       ...describeUnprovedTargets(faults),
       ...describeMissedMessageTypes(spec, faults),
       ...describeMissedSites(spec, faults),
@@ -103,6 +107,12 @@ function describeMissedSites({ schedule, crashCounts }: CompleteSpec, faults: re
     }),
   );
   return first && !crashCounts ? [createGap('site-missed', first, second !== undefined)] : [];
+}
+
+function describeMissingRenewals(spec: CompleteSpec, operations: readonly Operation[]): Gap[] {
+  const obstacle = findRenewalObstacle(spec);
+  if (obstacle === undefined || listRenewals(operations).some(isGranted)) return [];
+  return [createGap('no-renewal', obstacle ?? 'no second acquire by the same owner was granted')];
 }
 
 /** The first node that was killed because it did not close in time. */

@@ -5,12 +5,7 @@
 
 import { formatClientCall } from '../../checker/explain/client-call.ts';
 import type { Anomaly } from '../../checker/verdict.ts';
-import {
-  isCompareAndSet,
-  isReadOnlyOperation,
-  observesState,
-  updatesState,
-} from '../../history/declarations/questions.ts';
+import { isCompareAndSet, observesState, updatesState } from '../../history/declarations/questions.ts';
 import { because, type Reason } from '../../history/reasons/reason.ts';
 import { SECOND } from '../../history/time-units.ts';
 import type { FaultRecord } from '../../history/trial-records.ts';
@@ -22,7 +17,6 @@ import type { DriveResult } from '../phases/driver.ts';
 import type { AnsweredCall } from '../phases/probe.ts';
 import type { RecoveryOutage } from '../phases/recovery.ts';
 import type { UnreadableData } from '../phases/replica-reads.ts';
-import { shapesOf } from '../shapes/shapes.ts';
 import { systemOf, workloadOf } from '../spec/definitions.ts';
 import type { CompleteSpec } from '../spec/schema.ts';
 import { clientNodesOf } from '../spec/spec.ts';
@@ -78,8 +72,7 @@ function blameClient(call: AnsweredCall): Reason {
 function assessOutage(spec: CompleteSpec, drive: DriveResult, faults: readonly FaultRecord[]): PhaseFindings {
   const unreadable = drive.finalReads?.unreadable ?? null;
   if (unreadable !== null) return assessUnreadableData(spec, drive, unreadable);
-  const { written = 0, unchecked = written, failure } = drive.shaped?.bulk ?? {};
-  if (drive.recoveredAfterNs !== null && failure !== undefined) return { doubt: because('bulk-failed', { failure }) };
+  const { written = 0, unchecked = written } = drive.shaped?.bulk ?? {};
   if (drive.recoveredAfterNs !== null)
     return unchecked === 0 ? {} : { doubt: because('bulk-unchecked', { unchecked, written }) };
   const { nodes = [], exchange = null, majority } = drive.outage ?? {};
@@ -98,17 +91,12 @@ function assessOutage(spec: CompleteSpec, drive: DriveResult, faults: readonly F
       doubt: because('recovery-refused', { name: f, failure: describeFailedCall(exchange) }),
     };
   if (majority !== undefined) return { anomaly: buildMajorityAnomaly(spec, drive, faults, majority, exchange) };
-  // Reads are probed first, so they work. No preflight can tell how many bytes a store has room for.
-  const isRefusedChange = !isReadOnlyOperation(exchange.invocation) && !exchange.answer.isTimeout;
-  if (isRefusedChange && (spec.shapes ?? drive.shaped?.limits) !== undefined && shapesOf(spec) !== undefined)
-    return { doubt: because('store-may-be-full', { failure: describeFailedCall(exchange) }) };
   const summary = `no ${f} succeeded through ${joinWithAnd(nodes)} (${escapeToOneLine(exchange.answer.error ?? '')})`;
   return { anomaly: buildLivenessAnomaly(spec, drive, 'no-progress', summary, nodes, exchange) };
 }
 
 function assessUnreadableData(spec: CompleteSpec, drive: DriveResult, exchange: UnreadableData): PhaseFindings {
   const { invocation, answer } = exchange;
-  if (exchange.isTooLarge) return { doubt: because('answer-too-large', { failure: describeFailedCall(exchange) }) };
   const isEventuallyConsistent = workloadOf(spec).agreesInMs !== undefined;
   const { failingNodes = isEventuallyConsistent ? [answer.node] : undefined } = exchange;
   // These reads go through every node, but some nodes did not serve them even before the faults.

@@ -3,31 +3,16 @@
  * may make to that verdict afterwards. A revision keeps the outcome or makes it unknown, so none can give a pass.
  */
 
-import type { Blame, CrossWorldResult, SentShapes, Verdict } from '../../checker/verdict.ts';
-import { createGap } from '../../history/gaps/gap.ts';
+import type { Blame, CrossWorldResult, Verdict } from '../../checker/verdict.ts';
 import { buildVerdictReasons, hasReason, type Reason, reasonsOf } from '../../history/reasons/reason.ts';
 import { UNDECIDED_CODES } from './conclude.ts';
-import { addAllowedGaps } from './gaps.ts';
-import { hasOnlySanitizerReports, markAlsoVacuous } from './sanitizer-reports.ts';
 
 /** What later runs have shown. */
 export interface Revision {
-  /** For a failed preflight that stands in for its trial: the verdict of that trial. */
-  readonly replacedTrial?: Verdict;
-  /** The shapes of data that the preflight ruled out, and why. */
-  readonly refusedShapes?: readonly string[];
-  /** The store has refused to write all of those. */
-  readonly areRefused?: boolean;
-  /** The preflight of shapes had trouble that shows neither a limit nor a violation. */
-  readonly preflightDoubt?: Reason | undefined;
-  /** The lengths of keys and values, which the history does not show. */
-  readonly shapes?: SentShapes | undefined;
-  /** The nodes could not start on one host, so the trial ran again with a host for each. */
-  readonly gotOwnHosts?: boolean;
   /** A variable that the recorded trial needed is unset here. */
   readonly missingVariable?: Reason;
   /** A further run of the same spec showed a violation, which did not repeat. */
-  readonly chanceFailure?: Reason;
+  readonly chanceFailure?: Reason | undefined;
   /** Another run of the same spec differed. */
   readonly nondeterminism?: Reason | null;
   readonly worlds?: CrossWorldResult | undefined;
@@ -57,22 +42,6 @@ function preventPass(verdict: Verdict, doubt: Reason | undefined): Changes | fal
 
 /** Each rule returns its changes, or a falsy value if it does not apply. */
 const REVISIONS: readonly ((verdict: Verdict, revision: Revision) => Changes | false | null | undefined)[] = [
-  // Beside mere reports of sanitizers, it is the trial that decides whether enough was tested.
-  (verdict, { replacedTrial }) => {
-    if (!replacedTrial || !hasOnlySanitizerReports(verdict) || hasReason(verdict, 'also-broken')) return false;
-    if (replacedTrial.outcome === 'vacuous') return markAlsoVacuous(replacedTrial);
-    return hasReason(verdict, 'also-vacuous') && { reasons: [], codedReasons: [] };
-  },
-  ({ coverage }, { refusedShapes = [], areRefused }) => {
-    if (!coverage || refusedShapes.length === 0) return false;
-    const refusal = areRefused && { largeValuesRefused: true };
-    const gaps = refusedShapes.map((what) => createGap('shape-refused', what));
-    return { coverage: addAllowedGaps({ ...coverage, noLargeValues: refusedShapes.join('; '), ...refusal }, gaps) };
-  },
-  (_, { shapes }) => shapes && { shapes },
-  ({ coverage }, { gotOwnHosts }) =>
-    coverage && gotOwnHosts && { coverage: addAllowedGaps(coverage, [createGap('own-hosts')]) },
-  (verdict, { preflightDoubt }) => preventPass(verdict, preflightDoubt),
   // Such a rerun does not show that a failure is gone.
   (verdict, { missingVariable }) => preventPass(verdict, missingVariable),
   (verdict, { chanceFailure }) => preventPass(verdict, chanceFailure),

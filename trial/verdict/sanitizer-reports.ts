@@ -4,13 +4,7 @@
  */
 
 import type { Anomaly, Verdict } from '../../checker/verdict.ts';
-import {
-  because,
-  buildVerdictReasons,
-  type Reason,
-  reasonsOf,
-  type VerdictReasons,
-} from '../../history/reasons/reason.ts';
+import { because, buildVerdictReasons, type Reason, reasonsOf } from '../../history/reasons/reason.ts';
 import { parseFailureDetail } from '../../history/schemas/failure.ts';
 import { SECOND } from '../../history/time-units.ts';
 
@@ -62,13 +56,9 @@ export function addSanitizerReports(verdict: Verdict, reports: readonly Anomaly[
     anomalies: [...others, ...distinct],
     ...(verdict.outcome === 'broken' &&
       buildVerdictReasons([because('also-broken', { why: verdict.reasons[0] ?? '' }), ...reasonsOf(verdict).slice(1)])),
-    ...(verdict.outcome === 'vacuous' && markAlsoVacuous(verdict)),
+    ...(verdict.outcome === 'vacuous' && buildVerdictReasons([because('also-vacuous'), ...reasonsOf(verdict)])),
   };
 }
-
-/** The reasons of a violation that stands in for this vacuous verdict. */
-export const markAlsoVacuous = (verdict: Verdict): VerdictReasons =>
-  buildVerdictReasons([because('also-vacuous'), ...reasonsOf(verdict)]);
 
 /** Whether a trial would have been vacuous without its reports. Its further reasons say why. */
 export const isAlsoVacuous = ({ reasons }: { readonly reasons: readonly Reason[] }): boolean =>

@@ -159,7 +159,6 @@ function describePass({ verdict, faults }: TrialData): string {
 
 /** The trial ran to its end, and had trouble for which the store may not be to blame. */
 const TROUBLE_CODES = [
-  'answer-too-large',
   'change-never-served',
   'change-unfinished',
   'client-exited',

@@ -1,6 +1,6 @@
 /**
  * Plans a hunt (a search through many seeds) on real processes or simulated servers: decides which workloads, cluster
- * sizes and faults its seeds choose from. This may take a few brief trials. The plan is made once and sent to any
+ * sizes and faults its seeds choose from. The plan is made once and sent to any
  * workers, so that a seed means the same trial everywhere.
  */
 
@@ -10,19 +10,17 @@ import { blocksLinks, delaysMessages, filtersMessages, freezesNodes, isConfined 
 import { DEFAULT_SYSTEM } from '../../../systems/registry.ts';
 import { BUILT_IN_DEFINITIONS, type SpecNames, systemOf } from '../../../trial/spec/definitions.ts';
 import { parseExpectations } from '../../../trial/spec/expect.ts';
-import { isFileName } from '../../../trial/spec/file-name.ts';
 import { explainExcludedFaults, listPossibleFaults, requireHostSupport } from '../../../trial/spec/possible-faults.ts';
 import { type CompleteSpec, specSchema } from '../../../trial/spec/schema.ts';
 import { parseSpec } from '../../../trial/spec/spec.ts';
 import { listSupportedWorkloads } from '../../../trial/spec/supported.ts';
 import { faultsOf, isRuledOutByFirewall } from '../../../trial/spec/system-faults.ts';
 import type { WorldKind } from '../../../world/traits.ts';
-import { classifyResult } from '../../purposes.ts';
+import { findWorkloads } from '../../profile/workloads.ts';
 import type { Runner } from '../../runner.ts';
-import type { TrialSummary } from '../../summary.ts';
 import type { Tally } from '../../tally.ts';
 import type { HuntTarget } from '../target.ts';
-import { addLeaseWorkload, chooseClaimedWorkloads, isOptional, isRegister } from '../workloads.ts';
+import { addLeaseWorkload } from '../workloads.ts';
 
 const namesSchema = z.array(z.string().max(1000)).max(100);
 
@@ -35,7 +33,7 @@ export const planSchema = z.strictObject({
   timeMs: z.number().int().nullable(),
   startMs: specSchema.shape.startMs,
   recoveryMs: z.number().int().optional(),
-  /** Each fault and workload that the hunt does without, and why. */
+  /** Each fault that the hunt does without, and why. */
   leftOut: z.record(z.string(), z.string()),
 });
 
@@ -50,19 +48,9 @@ export interface HuntPlanOptions extends Partial<Pick<ProcessPlan, 'timeMs' | 's
   readonly onPlanning?: (step: string) => void;
   /** The client's workloads, if the plan for another world has already found them. */
   readonly workloads?: string[];
-  /** Those that it has left out, each with the reason. */
-  readonly unfitWorkloads?: ProcessPlan['leftOut'];
-  /** What earlier nightly runs have tested. These workloads did fit the client, so none of them is left out. */
-  readonly testedEarlier?: readonly string[] | undefined;
 }
 
 export const OPT_IN_FAULT_REASON = 'this kind of system gets it only if --faults names it';
-
-export const UNCHECKED_WORKLOAD_REASON = 'planning had no time to try it; hunt longer, or name it with --workload';
-
-/** No trial of a further workload begins after this share of the budget. The rest of a fifth is for calibration. */
-const CHECKS_SHARE = 0.1;
-const CHECKS_BUDGET_MIN_MS = 60_000;
 
 /** The simulator if the system is sure to run there, and otherwise real processes. */
 export function chooseDefaultWorld({
@@ -86,11 +74,10 @@ export async function planHunt(
   const workload = target.workload ?? (definition && listSupportedWorkloads(definition)[0]);
   const baseSpec = parseSpec({ ...target, workload, startMs, recoveryMs, seed: 0, world });
   requireHostSupport(baseSpec);
-  const leftOut: Record<string, string> = { ...options.unfitWorkloads };
+  const leftOut: Record<string, string> = {};
   const workloads = isWorkloadFixed(target, baseSpec)
     ? [baseSpec.workload]
-    : (options.workloads ??
-      addLeaseWorkload(target, baseSpec, await discoverWorkloads(baseSpec, runner, options, leftOut)));
+    : (options.workloads ?? addLeaseWorkload(target, baseSpec, await findWorkloads(baseSpec, runner, options)));
   const faults = target.faults === undefined ? chooseDefaultFaults(baseSpec, leftOut) : baseSpec.faults;
   const variesSize = target.nodes === undefined && baseSpec.nodes >= 3 && !systemOf(baseSpec).size.isFixed;
   return { workloads, sizes: variesSize ? [3, 5] : [baseSpec.nodes], faults, timeMs, startMs, recoveryMs, leftOut };
@@ -129,63 +116,4 @@ function chooseDefaultFaults(spec: CompleteSpec, leftOut: Record<string, string>
   const selected = possible.filter((name) => declared.includes(name) || isImplied(name));
   for (const name of possible.filter((fault) => !selected.includes(fault))) leftOut[name] = OPT_IN_FAULT_REASON;
   return selected;
-}
-
-/**
- * Finds the workloads that the client supports, if necessary by trying each briefly. Adds those whose methods are
- * foreign to `leftOut`. Any other failure counts against the hunt.
- */
-async function discoverWorkloads(
-  baseSpec: CompleteSpec,
-  runner: Runner,
-  { tally, signal, testedEarlier = [], budgetMs = Infinity, onPlanning }: HuntPlanOptions,
-  leftOut: Record<string, string>,
-): Promise<string[]> {
-  const { operations } = systemOf(baseSpec);
-  const known = operations && chooseClaimedWorkloads(baseSpec, operations);
-  if (known !== undefined && !(isFileName(baseSpec.system) && known.some(isOptional))) return known;
-  const runPlanningTrial = (workload: string, onlyStart: boolean) => {
-    const { keys: _, operationsPerKey: __, ...rest } = baseSpec;
-    const guess = isOptional(workload) && { guessedWorkload: true };
-    const spec = parseSpec({ ...rest, workload, timeMs: 100, faults: [], schedule: [], ...guess });
-    return runner.run(spec, { purpose: 'planning', tally, onlyStart, signal });
-  };
-  if (operations === undefined) onPlanning?.('starting the system');
-  const methods = operations ?? (await runPlanningTrial(baseSpec.workload, true))?.methods?.offered;
-  // The hunt's first trial will show, with a report, why the system does not start.
-  if (methods === undefined) return [baseSpec.workload];
-  const fitting = chooseClaimedWorkloads(baseSpec, new Set(methods));
-  if (fitting.length === 1) return fitting;
-  // A method's name does not prove that it serves a workload: `txn` may know lists but no registers.
-  const unfit = new Map<string, TrialSummary>();
-  const unchecked: string[] = [];
-  const checksEndMs = CHECKS_SHARE * Math.max(budgetMs, CHECKS_BUDGET_MIN_MS);
-  async function checkWorkload(workload: string): Promise<void> {
-    const mustFit = isRegister(workload) || testedEarlier.includes(workload);
-    if (tally.effort.wallMs > checksEndMs && workload !== fitting[0]) {
-      if (!mustFit) unchecked.push(workload);
-      return;
-    }
-    onPlanning?.(`trying the workload ${workload} (${fitting.indexOf(workload) + 1} of ${fitting.length})`);
-    const first = await runPlanningTrial(workload, false);
-    if (first === null || classifyResult(first) !== 'unfit') return;
-    // A workload that does not fit fails every time. Otherwise the store has given a bad answer.
-    const second = mustFit ? null : await runPlanningTrial(workload, false);
-    if (second !== null && classifyResult(second) === 'unfit') unfit.set(workload, first);
-    else tally.addSpoiled(first);
-  }
-  const waiting = fitting.values();
-  const checkWaiting = async (): Promise<void> => {
-    for (const workload of waiting) await checkWorkload(workload);
-  };
-  await Promise.all(Array.from({ length: Math.max(1, runner.capacity(baseSpec.world)) }, checkWaiting));
-  const checked = fitting.filter((name) => !unchecked.includes(name));
-  for (const name of unchecked) leftOut[name] = UNCHECKED_WORKLOAD_REASON;
-  // If every workload fails, none is left out, and the failures count against the hunt.
-  if (unfit.size === checked.length) {
-    tally.addSpoiled(...unfit.values());
-    return checked;
-  }
-  for (const name of fitting) if (unfit.has(name)) leftOut[name] = unfit.get(name)?.summary ?? '';
-  return checked.filter((name) => !unfit.has(name));
 }

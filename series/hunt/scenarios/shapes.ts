@@ -40,8 +40,11 @@ const VALUE_BYTES = sorted([
 ]);
 /** With the workload's own keys, the lengths lie on both sides of a boundary. */
 const KEY_PREFIX_BYTES = [6, 14, 30, 62, 125, 253, 253, 300];
-/** Just beyond the powers of two and the round numbers at which tables grow. Simulated calls are expensive. */
-const BULK_KEYS = { simulated: [2200, 2200, 4300], real: [5200, 10_500, 17_000] };
+/**
+ * With the spare keys, just beyond the powers of two and the round numbers at which tables grow. Simulated calls are
+ * expensive.
+ */
+const BULK_KEYS = { simulated: [1700, 1700, 3800], real: [4700, 10_000, 16_500] };
 
 /** The workloads for a seed with these shapes. Empty if the hunt has none: a `--time` leaves no room. */
 export function listShapedWorkloads(kind: ShapeKind, target: HuntTarget, plan: ProcessPlan): string[] {

@@ -1,6 +1,5 @@
 /** Gives each seed of a hunt of simulated servers what earlier seeds have learned (learned.ts). */
 
-import { withShapes } from '../../../trial/shapes/shapes.ts';
 import { isCounted } from '../../purposes.ts';
 import type { JobExecutor } from '../../series.ts';
 import type { TrialSummary } from '../../summary.ts';
@@ -48,8 +47,6 @@ export function withLearning(
 /** Gives a trial that did not pass a spec that names its crash sites, and so needs nothing that the hunt learned. */
 function addSpec(trial: TrialSummary, hunt: Hunt, { learned, branch }: SeedBatch): TrialSummary {
   if (!isCounted(trial) || trial.outcome === 'pass') return trial;
-  const { crashCounts: _, ...drawn } = buildSeedSpec(trial.seed, hunt, learned, branch);
-  // Of several lengths, the store may have taken some. A rerun's preflight finds the same ones.
-  const spec = trial.refusedShapes === undefined || drawn.shapes ? drawn : withShapes(drawn, undefined);
+  const { crashCounts: _, ...spec } = buildSeedSpec(trial.seed, hunt, learned, branch);
   return { ...trial, spec: { ...spec, schedule: (trial.crashSites ?? spec).schedule } };
 }

@@ -66,7 +66,6 @@ export async function runHuntItem(item: HuntItem, context: ItemContext): Promise
     timeMs: item.timeMs,
     budgetMs,
     tally,
-    testedEarlier: context.testedEarlier,
     signal: abortAfter(budgetMs + HUNG_AFTER_MS, signal),
   });
   const examines = context.known?.expectsAny;

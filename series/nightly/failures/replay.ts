@@ -138,14 +138,8 @@ function keepConfiguredFaults(spec: CompleteSpec, isConfigured: (spec: CompleteS
 }
 
 /** Unlike a crash, wrong answers after the preflight let a trial run to its end. */
-const hasOnlyWrongAnswers = ({
-  symptoms = [],
-  reasons,
-  mainOperations = 0,
-  onlyPreflightFailed,
-}: TrialSummary): boolean =>
+const hasOnlyWrongAnswers = ({ symptoms = [], reasons, mainOperations = 0 }: TrialSummary): boolean =>
   mainOperations > 0 &&
-  !onlyPreflightFailed &&
   reasons.every(({ code }) => code !== 'also-broken' && code !== 'ended-early') &&
   symptoms.every(isWrongAnswer);
 

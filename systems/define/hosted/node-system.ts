@@ -33,7 +33,11 @@ export function createNodeSystem(definition: NodeDefinition, file: string): Tria
     options: buildOptionsSchema(definition.options ?? {}),
     operations: new Set(definition.operations),
     invariants: Object.keys(definition.invariants ?? {}),
-    guarantees: { majorityServes: definition.majorityServes ?? definition.raft, leaderOnly: definition.leaderOnly, limits: definition.limits },
+    guarantees: {
+      majorityServes: definition.majorityServes ?? definition.raft,
+      leaderOnly: definition.leaderOnly,
+      limits: definition.limits,
+    },
     holdMs: (options) => resolveHoldMs(definition, options),
     worlds: { processes: CAPABILITIES, simulator: CAPABILITIES },
     async start(plan, settings, observer, watchOptions) {

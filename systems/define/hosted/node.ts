@@ -18,9 +18,9 @@
  *     });
  */
 
-import type { Limits } from '../../running-system.ts';
 import type { Invocation, Json } from '../../../history/operation.ts';
 import type { NodeHost } from '../../../world/host.ts';
+import type { Limits } from '../../running-system.ts';
 import type { NodeReport, OptionDefaults, OptionValues } from '../system.ts';
 
 /** Returns its argument; exists only for type inference. */

@@ -11,7 +11,7 @@ import { simulateUnrecorded } from '../../../series/executors/unrecorded-run.ts'
 import { fingerprintOfTrial } from '../../../series/identity/fingerprint.ts';
 import { addStacks } from '../../../series/stacks/add-stacks.ts';
 import { loadSpec } from '../../../trial/project/recorded.ts';
-import { type ReplayInput, runTrial } from '../../../trial/run.ts';
+import { runTrial } from '../../../trial/run.ts';
 import { parseSpec } from '../../../trial/spec/spec.ts';
 import { ordealIn } from '../../cli/command.ts';
 import { ordealInProcess } from '../../cli/in-process.ts';

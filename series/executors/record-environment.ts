@@ -6,11 +6,11 @@
 import type { Json } from '../../history/operation.ts';
 import { hasReason } from '../../history/reasons/reason.ts';
 import type { ResultsDatabase } from '../../history/store/results-database.ts';
-import type { SimulatedTrial, SimulateOptions } from '../simulated.ts';
-import type { CompleteSpec } from '../spec/schema.ts';
-import { trialTimeLimitMs } from '../spec/time-limit.ts';
-import { minimizeEnvironment } from './minimize.ts';
-import { fingerprintSoftware } from './software.ts';
+import { minimizeEnvironment } from '../../trial/environment/minimize.ts';
+import { fingerprintSoftware } from '../../trial/environment/software.ts';
+import type { SimulatedTrial, SimulateOptions } from '../../trial/simulated.ts';
+import type { CompleteSpec } from '../../trial/spec/schema.ts';
+import { trialTimeLimitMs } from '../../trial/spec/time-limit.ts';
 
 /** No further run begins after this share of the trial's time limit. */
 const SEARCH_SHARE = 0.3;
@@ -19,12 +19,12 @@ export async function recordEnvironment(
   { store, signal }: { readonly store: ResultsDatabase; readonly signal?: AbortSignal | undefined },
   id: string,
   spec: CompleteSpec,
-  { verdict, traceHash: trace, loadedFiles, hasOnlyRecordedVariables }: SimulatedTrial,
+  { verdict, traceHash: trace, loadedFiles, inherited: recordedVariables }: SimulatedTrial,
   runAgain: (options: SimulateOptions) => Promise<SimulatedTrial>,
 ): Promise<void> {
   if (loadedFiles === undefined) return;
   const { software, sources } = fingerprintSoftware(spec, loadedFiles);
-  store.addProvenance(id, { software, ...(hasOnlyRecordedVariables && { hasOnlyRecordedVariables }) });
+  store.addProvenance(id, { software, ...(recordedVariables && { hasOnlyRecordedVariables: true }) });
   // This was a faithful rerun, so the spec already has its environment.
   if (trace === spec.environment?.trace) return;
   const isReproducible = verdict.outcome !== 'broken' && !hasReason(verdict, 'program-unrepeatable');
