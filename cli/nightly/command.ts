@@ -192,7 +192,6 @@ async function runNightly(flags: NightlyFlags, onPrepared?: () => void): Promise
       remote: queued,
       planningMs,
       discoveries,
-      earlier: earlierRuns,
       shard,
       config: file,
       targetOverrides: withoutUndefined({ system: flags.system, node: flags.node, workload: flags.workload }),

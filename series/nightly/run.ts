@@ -63,7 +63,6 @@ export interface NightlyRunOptions {
   /** Default: the project's code as it is now. */
   readonly code?: TestedCode;
   readonly memory?: FailureMemory;
-  readonly earlier?: readonly NightlyRun[];
   readonly paths: OutputPaths;
   readonly signal: AbortSignal;
   /** Called after every change, and a last time when the nightly run ends. */

@@ -28,14 +28,14 @@ export function keysMaxOf(spec: CompleteSpec): number | undefined {
 
 /** A length beyond a limit becomes the limit itself. */
 export function fitShapes(wanted: Shapes, { keyBytes = Infinity, valueBytes = Infinity, keyCount }: Limits): Shapes {
-  const _fit = (lengths: readonly number[] = [], min: number, max: number): number[] =>
+  const clamp = (lengths: readonly number[] = [], min: number, max: number): number[] =>
     max < min ? [] : [...new Set(lengths.map((bytes) => Math.min(bytes, max)))];
   const bulkKeys = Math.min(wanted.bulkKeys ?? 0, keyCount === undefined ? Infinity : keyCount - reserveOf(keyCount));
   const fitted = {
     keyPrefixBytes: Math.min(wanted.keyPrefixBytes ?? 0, keyBytes - PLAIN_KEY_BYTES_MAX),
-    valueBytes: it(wanted.valueBytes, SHORTEST_VALUE_BYTES, valueBytes),
+    valueBytes: clamp(wanted.valueBytes, SHORTEST_VALUE_BYTES, valueBytes),
     bulkKeys,
-    bulkKeyBytes: bulkKeys > 0 ? it(wanted.bulkKeyBytes, SHORTEST_KEY_BYTES, keyBytes) : [],
+    bulkKeyBytes: bulkKeys > 0 ? clamp(wanted.bulkKeyBytes, SHORTEST_KEY_BYTES, keyBytes) : [],
   };
   return Object.fromEntries(
     Object.entries(fitted).filter(([, part]) => (Array.isArray(part) ? part.length : part) > 0),

@@ -4,7 +4,7 @@ import type { Anomaly, SentShapes, Verdict } from '../../../checker/verdict.ts';
 import { formatCount, joinWithAnd, pluralize } from '../../../runtime/text.ts';
 
 export const NO_SHAPES_ADVICE =
-  'If it or its client is not meant for these, state in the system what it takes, as in: limits: { keyBytes: 0, valueBytes: 0 }';
+  'If it or its client is not meant for these, state what it takes under "limits" in its system.';
 
 const formatRange = ([min, max]: readonly [number, number]): string =>
   min === max ? pluralize(max, 'byte') : `${formatCount(min)} to ${pluralize(max, 'byte')}`;
