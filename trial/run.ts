@@ -119,7 +119,7 @@ type FinishedRun = Pick<TrialResult, 'verdict' | 'traceHash' | 'durationNs' | 'r
 export async function runTrial(spec: CompleteSpec, options: RunOptions): Promise<TrialResult> {
   const { store } = options;
   const files = storedFilesOf(spec);
-  const { name, roles, hasClientProgram, syncsWithFsync } = systemOf(spec);
+  const { name, roles, hasClientProgram } = systemOf(spec);
   const id = store.createTrial({
     spec: spec as unknown as Json,
     seed: spec.seed,
@@ -136,7 +136,6 @@ export async function runTrial(spec: CompleteSpec, options: RunOptions): Promise
       ...(spec.network === 'namespaces' && { network: spec.network }),
       ...(roles && { roles: Object.fromEntries(roles.map(({ name, nodes }) => [name, nodes])) }),
       ...(hasClientProgram && { client: 'program' }),
-      ...(syncsWithFsync && { syncs: 'with fsync' }),
       ...(trialTraits(spec).simulatesServers && { simulated: 'servers' }),
       ...options.origin,
     },

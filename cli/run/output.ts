@@ -18,7 +18,7 @@ import { BRIEF_STEPS_MAX, formatScriptSteps } from '../../reports/trial/script-s
 import { describeNearestFaults } from '../../reports/trial/sentence/circumstances.ts';
 import { createSentenceContext } from '../../reports/trial/sentence/context.ts';
 import { describeConsistencyLevels } from '../../reports/trial/sentence/levels.ts';
-import { describePowerLoss, UNSEEN_CALLS_WARNING } from '../../reports/trial/sentence/power-loss.ts';
+import { describePowerLoss } from '../../reports/trial/sentence/power-loss.ts';
 import { describeRefusedCalls } from '../../reports/trial/sentence/refused-calls.ts';
 import { describeShapes } from '../../reports/trial/sentence/shapes.ts';
 import {
@@ -159,7 +159,6 @@ function listCaveats(data: TrialData): string[] {
       verdict.worlds?.text,
       ...describeMalformedAnswer(verdict),
       ...describeShapes(verdict, diagnose(data).primary),
-      describePowerLoss(data).find((sentence) => sentence === UNSEEN_CALLS_WARNING),
     );
   return caveats.filter((caveat) => typeof caveat === 'string');
 }
@@ -175,10 +174,9 @@ function listDetails({ verdict, stored, traceHash }: JudgedTrial, data: TrialDat
   const { outcome, coverage, model, isolation, figures } = verdict;
   const { ok, fail, info, keys, ms } = verdict.statistics;
   const keysText = isolation === undefined ? ` on ${pluralize(keys, 'key')}` : '';
-  const losses = describePowerLoss(data).filter((sentence) => sentence !== UNSEEN_CALLS_WARNING);
   return [
     ['levels', describeConsistencyLevels(verdict)],
-    ...labelRows('disk', losses),
+    ...labelRows('disk', describePowerLoss(data)),
     ...formatPerformanceRows(figures).map(([name, text]): Row => ['figures', `${name.toLowerCase()}: ${text}`]),
     ['covered', outcome === 'pass' && coverage && describeCoverage({ ...coverage, independentNodes: false }, model)],
     ['trial', stored.id],

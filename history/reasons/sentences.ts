@@ -89,14 +89,17 @@ export const SENTENCES = {
     `cluster, keys get a prefix: say in the workload's "operations" where the keys of ${name} are`,
   'call-interrupted': aboutNode(
     ({ output }: StringFields<'output'>) =>
-      `exited after a signal interrupted a system call that Ordeal's watch on its connections held: ` +
-      `${ADD_NAMESPACES}, which needs no watch; it wrote: ${output}`,
+      `exited after a signal interrupted a system call that Ordeal's watch on connections and syncs held: ` +
+      `${ADD_NAMESPACES}, which needs no watch unless a fault acts on the disk; it wrote: ${output}`,
   ),
   'privileges-denied': aboutNode(
     ({ program }: StringFields<'program'>) =>
-      `ran ${program}, whose setuid, setgid or file capability has no effect while Ordeal watches connections: ` +
+      `ran ${program}, whose setuid, setgid or file capability has no effect while Ordeal watches connections or syncs: ` +
       'add `needsSetuid: true` to the system in ordeal.yaml (or `needsSetuid: true,` to the system file)',
   ),
+  'syncs-unseen': ({ node }: StringFields<'node'>) =>
+    `a power cut dropped data of ${node} that sync or syncfs may have saved. To see these calls, Ordeal needs Linux 5.5, ` +
+    'Perl and, with needsSetuid, root. If the store relies on neither call, add `syncsWithFsync: true` to the system',
   'caller-unknown': ({ node, cause }: StringFields<'node' | 'cause'>) =>
     `a network fault on the shared address of ${node} is not possible here: ${cause}; ` +
     'use the addresses in "peers", or only faults such as kill',

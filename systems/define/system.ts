@@ -133,8 +133,8 @@ export interface System<O extends OptionDefaults = OptionDefaults> {
    */
   readonly recoveryMs?: number;
   /**
-   * True if only `fsync`, `fdatasync` or `O_SYNC` make the store's data durable. Reports then do not doubt a loss in a
-   * power cut.
+   * True if only `fsync`, `fdatasync` or `O_SYNC` make the store's data durable. The default nightly run then cuts the
+   * power, and a cut on processes also counts where Ordeal cannot see `sync` and `syncfs`.
    */
   readonly syncsWithFsync?: boolean;
   /**

@@ -26,12 +26,9 @@ const CHANGE_NOUNS: { readonly [kind: string]: string } = {
   create: 'creation',
   resize: 'change of size',
 };
-const UNSEEN_CALLS_NOTE = "Ordeal's disk does not see sync, syncfs or sync_file_range";
-export const UNSEEN_CALLS_WARNING = `${UNSEEN_CALLS_NOTE}: if the store relies on one of them, this loss may not be real. If it does not, give the system "syncsWithFsync: true".`;
 
 /**
- * Sentences on what the likeliest cut dropped, and on the limits of that evidence. None if no cut came before a
- * violation, or if it needs none.
+ * Sentences on what the likeliest cut dropped. None if no cut came before a violation, or if it needs none.
  */
 export function describePowerLoss(data: TrialData): string[] {
   const anomaly = diagnose(data).primary;
@@ -59,12 +56,7 @@ export function describePowerLoss(data: TrialData): string[] {
   const kill = findKillBeforeSync(data, diagnosis, cut);
   const doubt = blame || kill || undidMissedValue(data, cut) ? '' : ', which may be unrelated';
   const list = `${opening}${doubt}${losses.length > 0 ? `: ${listLosses(losses)}` : ''}.`;
-  if (kill) return [list, describeKillBeforeSync(kill)];
-  const { syncs: declaredSyncs, simulated } = data.trial.provenance;
-  // The simulator sees every kind of sync.
-  if (declaredSyncs !== undefined || simulated === 'servers') return [list];
-  if (!hasCore) return [list, `${UNSEEN_CALLS_NOTE}.`];
-  return losses.every(({ usesFsync }) => usesFsync) ? [list] : [list, UNSEEN_CALLS_WARNING];
+  return kill ? [list, describeKillBeforeSync(kill)] : [list];
 }
 
 const describeKillBeforeSync = ({ startedAt }: FaultRecord): string =>
@@ -90,8 +82,6 @@ interface NodeLoss {
   readonly node: string;
   /** "57 bytes of wal.log" */
   readonly what: string;
-  /** The store was seen to use fsync on what it lost, so it does not rely on a call that the disk cannot see. */
-  readonly usesFsync: boolean;
 }
 
 /** Nodes that lost the same share a clause. */
@@ -112,7 +102,7 @@ function findNodeLosses(fault: FaultRecord): NodeLoss[] {
       // The next version of the temporary file is lost too, which is harmless.
       const others = files.filter((file) => file.path !== change.path);
       const first = `${describeDirectoryChange(change)} (the file was synced, but not its directory)`;
-      return [{ node, what: listFirstFew([first, ...others.map(describeLostBytes)]), usesFsync: true }];
+      return [{ node, what: listFirstFew([first, ...others.map(describeLostBytes)]) }];
     }
     // Don't mention the undone creation of a file whose lost data is mentioned already.
     const paths = files.map((file) => file.path);
@@ -120,8 +110,7 @@ function findNodeLosses(fault: FaultRecord): NodeLoss[] {
     const items = [...files.map(describeLostBytes), ...changes.map(describeDirectoryChange)];
     // A record may only count the changes.
     const what = items.length === 0 ? pluralize(count, 'directory change') : listFirstFew(items);
-    // A single sync may only belong to the file's creation, so it takes two to show that the store uses fsync.
-    return [{ node, what, usesFsync: (files[0]?.syncs ?? 0) > 1 }];
+    return [{ node, what }];
   });
 }
 

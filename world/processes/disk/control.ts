@@ -6,6 +6,9 @@
 import type { PowerCutLoss } from '../../disk/loss.ts';
 import type { DiskCounts, FileSystemFault, TearSeed } from '../../world.ts';
 
+/** An ioctl on the mount's root that stands for sync and syncfs: _IO('O', 1). A node's reaper sends it. */
+export const SYNC_ALL_IOCTL = 0x4f01;
+
 export type DiskCommand =
   /** Sets or clears the injected disk fault. */
   | { readonly order: 'trouble'; readonly trouble: FileSystemFault }

@@ -53,12 +53,14 @@ export class Drive {
     } else this.counts.writes++;
   }
 
-  sync(file: Inode, done: (error: Errno | null) => void): void {
+  /** Null stands for all files. */
+  sync(file: Inode | null, done: (error: Errno | null) => void): void {
     const finish = (): void => {
       clearTimeout(this.#pendingSyncs.get(finish));
       this.#pendingSyncs.delete(finish);
       this.counts.syncs++;
-      done(this.#fault.kind === 'sync-error' || this.#unwritten.has(file) ? this.#countError('EIO') : null);
+      const hasUnwritten = file === null ? this.#unwritten.size > 0 : this.#unwritten.has(file);
+      done(this.#fault.kind === 'sync-error' || hasUnwritten ? this.#countError('EIO') : null);
     };
     const slowMs = this.#fault.kind === 'slow' ? this.#fault.delayMs : 0;
     const isStalled = this.#fault.kind === 'stalled';

@@ -31,6 +31,7 @@ export const OPCODES = {
   fsyncdir: 30,
   create: 35,
   interrupt: 36,
+  ioctl: 39,
   batchForget: 42,
   fallocate: 43,
   rename2: 45,
@@ -130,6 +131,7 @@ export const FUSE_OUT = {
   attr: (inode: Inode) => packUint32s(CACHE_SECONDS, 0, 0, 0, ...encodeAttributes(inode)),
   open: packUint32s(0, 0, KEEP_CACHE, 0),
   openAndDropCache: packUint32s(0, 0, 0, 0),
+  ioctl: packUint32s(...zeros(4)),
   opendir: (handle: number) => packUint32s(...u64(handle), 0, 0),
   write: (bytes: number) => packUint32s(bytes, 0),
   /** A disk of 64 GiB that is half empty, or full: blocks, bfree, bavail, files, ffree, bsize, namelen and frsize. */

@@ -7,6 +7,7 @@ import fs from 'node:fs';
 import { Errno, FILE_TYPE, type Inode } from '../../disk/inode.ts';
 import type { DiskModel } from '../../disk/model.ts';
 import type { FileRange } from '../../disk/undo-log.ts';
+import { SYNC_ALL_IOCTL } from './control.ts';
 import type { Drive } from './drive.ts';
 import { encodeReplyHeader, FUSE_OUT, FuseRequest, OPCODES } from './fuse-protocol.ts';
 
@@ -204,6 +205,15 @@ function createHandlers(
     },
     fsync: sync,
     fsyncdir: sync,
+    ioctl() {
+      if (request.u32(12) !== SYNC_ALL_IOCTL) throw new Errno('ENOSYS');
+      const id = request.id;
+      drive.sync(null, (error) => {
+        if (error === null) disk.syncAll();
+        reply(id, error, error === null ? FUSE_OUT.ioctl : FUSE_OUT.empty);
+      });
+      return null;
+    },
     setxattr: () => unsupported('extended attributes'),
     tmpfile: () => unsupported('O_TMPFILE'),
   };

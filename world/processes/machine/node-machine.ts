@@ -23,11 +23,20 @@ import { ensureClockLibrary } from './clock/library.ts';
 const STALL_MS_MAX = 3000;
 const CLOCK_SHIFT_HINT = 'the shift does not reach Go or statically linked programs';
 
+/** What the system file states that bears on the watch for sync and syncfs. */
+export interface SyncTraits {
+  readonly needsSetuid?: boolean | undefined;
+  readonly syncsWithFsync?: boolean | undefined;
+}
+
 /** Its promises never reject: a failure is reported to the world's observer. */
 export class NodeMachine {
   readonly #supervisor: Supervisor;
   readonly #testbed: Testbed;
   readonly #usesMount: boolean;
+  readonly #syncTraits: SyncTraits;
+  /** A program may have called sync or syncfs without the disk's knowledge. */
+  #mayMissSyncs = false;
   readonly #connectionLog: string | undefined;
   readonly #clock: FakeClock | null;
   readonly #queryTime: (() => unknown) | undefined;
@@ -51,11 +60,13 @@ export class NodeMachine {
     supervisor: Supervisor,
     testbed: Testbed,
     requirements: readonly HostRequirement[],
+    syncTraits: SyncTraits,
     time?: () => unknown,
   ) {
     this.#supervisor = supervisor;
     this.#testbed = testbed;
     this.#usesMount = requirements.includes('mount');
+    this.#syncTraits = syncTraits;
     this.#connectionLog = requirements.includes('connection-log') ? testbed.addresses.connectionLog : undefined;
     this.#clock = requirements.includes('faketime')
       ? new FakeClock(`${supervisor.location.directory}.clock`, ensureClockLibrary())
@@ -68,9 +79,14 @@ export class NodeMachine {
   adaptCommand(program: NodeCommand): NodeCommand {
     const listExcuses = this.#faultHistory.bindExcuses();
     const log = this.#connectionLog;
+    const { needsSetuid = false, syncsWithFsync } = this.#syncTraits;
+    const onUnavailable = (): void => {
+      this.#mayMissSyncs = !syncsWithFsync;
+    };
     return {
       ...program,
       ...(log !== undefined && { connectionWatch: { node: this.#supervisor.location.id, log } }),
+      ...(this.#usesMount && { syncWatch: { directory: this.#mountPoint, needsSetuid, onUnavailable } }),
       environment: { ...program.environment, ...this.#clock?.environment(program.environment) },
       listDiskExcuses: () => (this.#disk?.hasFailed ? ['broken-mount'] : listExcuses()),
       isDiskFailing: () => this.#faultHistory.isInjectingErrors,
@@ -137,6 +153,10 @@ export class NodeMachine {
       serving &&
       findFileWrittenOutside(this.#supervisor.allPids(), this.#mountPoint, serving.sinceMs, this.#connectionLog);
     const { killed, reply } = (await this.#enqueue(() => this.#kill({ order: 'cut', tearSeed }))) ?? {};
+    if (this.#mayMissSyncs && reply?.loss && reply.loss.files.length + reply.loss.directoryChanges > 0)
+      this.#testbed.observer.failure(because('syncs-unseen', { node: this.#supervisor.location.id }), {
+        spoilsHistory: true,
+      });
     const countWhileServing = (name: keyof DiskCounts): number =>
       reply && serving ? Math.max(0, reply.counts[name] - serving.counts[name]) : 0;
     return {

@@ -21,7 +21,7 @@ import type { NodeCommands, NodeLocation } from '../node-commands.ts';
 import { openTestbed, type Testbed, type TestbedPlan } from '../testbed.ts';
 import { createTestbedLinks, ProcessesWorld } from '../world.ts';
 import { whyNoFakeClock } from './clock/library.ts';
-import { NodeMachine } from './node-machine.ts';
+import { NodeMachine, type SyncTraits } from './node-machine.ts';
 
 /** A first start that creates thousands of files, as PostgreSQL's does, is several times slower on a mount. */
 const MOUNTED_START_MS = 90_000;
@@ -29,7 +29,7 @@ const MOUNTED_START_MS = 90_000;
 /** What this world can do apart from its links. */
 export const MACHINE_CAPABILITIES: readonly Capability[] = ['kill', 'pause', 'wipe', 'power', 'files', 'wall-clock'];
 
-export interface MachinePlan extends TestbedPlan {
+export interface MachinePlan extends TestbedPlan, SyncTraits {
   readonly system: NodeCommands;
   /** What the trial's faults need set up before the nodes start, such as a FUSE mount. */
   readonly equipment: readonly HostRequirement[];
@@ -59,7 +59,7 @@ export class MachineWorld extends ProcessesWorld {
 
   constructor(
     testbed: Testbed,
-    { system, equipment: hostRequirements, diskless, timeOf }: MachinePlan,
+    { system, equipment: hostRequirements, diskless, timeOf, ...syncTraits }: MachinePlan,
     links: Links | undefined,
   ) {
     const machines = new Map<NodeId, NodeMachine>();
@@ -73,7 +73,7 @@ export class MachineWorld extends ProcessesWorld {
         : hostRequirements;
       machines.set(
         id,
-        new NodeMachine(this.supervisor(id), testbed, requirements, time && (() => time(this.place(id)))),
+        new NodeMachine(this.supervisor(id), testbed, requirements, syncTraits, time && (() => time(this.place(id)))),
       );
     }
     this.#machines = machines;

@@ -13,7 +13,7 @@ import { ProgramOutput } from '../../lifecycle/program-output.ts';
 import { LOG_LINE_CHARS_MAX, LogLimit } from '../../log-limit.ts';
 import { OutputFile } from './output-file.ts';
 import { hasEnded } from './process-tree.ts';
-import { type ConnectionWatch, hasReaper, parseReaperReport, type ReaperReport, wrapInReaper } from './reaper.ts';
+import { type CallWatches, hasReaper, parseReaperReport, type ReaperReport, wrapInReaper } from './reaper.ts';
 
 /** Limit on a program's unread input; beyond it, further lines are refused. */
 const UNREAD_BYTES_MAX = 16 * 1024 * 1024;
@@ -23,15 +23,13 @@ const UNREAD_BYTES_MAX = 16 * 1024 * 1024;
  */
 const DRAIN_MS = 2000;
 
-export interface ProgramLaunch {
+export interface ProgramLaunch extends CallWatches {
   /** The program and its arguments. The program is looked up as in a shell and must stay in the foreground. */
   readonly command: readonly string[];
   /** Added to the environment of the trial. A value of undefined removes the variable. */
   readonly environment?: { readonly [name: string]: string | undefined };
   /** The working directory. */
   readonly directory?: string;
-  /** Has no effect on a program that runs without a reaper. */
-  readonly connectionWatch?: ConnectionWatch;
   /**
    * For a program that communicates over stdin and stdout. Receives `writeLine`, which returns false if the program
    * can't accept the line, and returns the handler for the program's output lines. Only stderr is then logged, and what
@@ -70,7 +68,7 @@ export interface NodeProcessOptions extends ProgramLaunch {
   watch?(pid: number, isRunning: boolean): void;
   /** Called when the reaper has seen an orphan of the program end. */
   onOrphanExit?(pid: number, exit: ExitStatus): void;
-  /** It runs a program that would have gained privileges without the watch on connections. */
+  /** It runs a program that would have gained privileges without the watch on system calls. */
   onPrivilegesDenied?(file: string): void;
   /** The file that keeps the child's full output. */
   readonly outputFile?: string;
@@ -104,6 +102,7 @@ export class NodeProcess {
   #ended = false;
   #isFinished = false;
   #wasKilled = false;
+  #isWatched = false;
   #hadInterruptedCall = false;
 
   constructor(options: NodeProcessOptions) {
@@ -114,7 +113,7 @@ export class NodeProcess {
     });
     this.#hasReaper = options.adoptsOrphans === true && hasReaper();
     const direct = { command: options.command, env: { ...buildInheritedEnv(), ...options.environment } };
-    const { command, env } = this.#hasReaper ? wrapInReaper(direct, options.connectionWatch) : direct;
+    const { command, env } = this.#hasReaper ? wrapInReaper(direct, options) : direct;
     const [program = '', ...args] = command;
     if (isScriptOnWindows(program)) throw new Error(`${program}: ${ONLY_EXECUTABLES_HINT}`);
     const file = options.outputFile === undefined ? null : new OutputFile(options.outputFile);
@@ -184,7 +183,7 @@ export class NodeProcess {
     return this.#ended;
   }
 
-  /** Whether the watch on connections let a signal interrupt one of its calls. Known once it has ended. */
+  /** Whether the watch on system calls let a signal interrupt one of its calls. Known once it has ended. */
   get hadInterruptedCall(): boolean {
     return this.#hadInterruptedCall;
   }
@@ -236,6 +235,7 @@ export class NodeProcess {
   #onReaperReport(report: ReaperReport): void {
     if (report.kind === 'started') this.#onStarted(report.pid);
     else if (report.kind === 'failed') this.#onSpawnFailed(report.error);
+    else if (report.kind === 'watched') this.#isWatched = true;
     else if (report.kind === 'denied') this.#options.onPrivilegesDenied?.(report.file);
     else if (report.kind === 'interrupted') this.#hadInterruptedCall = true;
     else if (report.kind === 'reaped') this.#options.onOrphanExit?.(report.pid, report);
@@ -244,6 +244,7 @@ export class NodeProcess {
 
   #onStarted(pid: number): void {
     this.#pid = pid;
+    if (!this.#isWatched) this.#options.syncWatch?.onUnavailable();
     this.#options.watch?.(pid, true);
     this.#onLaunched();
   }

@@ -30,7 +30,7 @@ $SIG{HUP} = $SIG{PIPE} = \&kill_all;
 syscall($PRCTL, $PR_SET_PDEATHSIG, $SIGHUP, 0, 0, 0);
 syscall($PRCTL, $PR_SET_CHILD_SUBREAPER, 1, 0, 0, 0) == 0 or die "cannot adopt orphans: $!\n";
 
-my $is_watched = exists $ENV{WATCH_LOG} && require($ENV{WATCH_SCRIPT}) && start_watch();
+my $is_watched = exists $ENV{WATCH_SCRIPT} && require($ENV{WATCH_SCRIPT}) && start_watch();
 
 # A successful exec closes this pipe.
 my $program = pipe(my $error_in, my $error_out) ? fork : undef;

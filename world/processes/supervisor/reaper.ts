@@ -6,7 +6,7 @@
  * Node.js cannot be a subreaper, so reaper.pl is: Perl needs neither root nor a compiler, and most Linux systems have
  * it. The program itself is not made the subreaper, because it would not wait for the orphans.
  *
- * The reaper can also log where the program connects to (connection-watch.pl).
+ * The reaper can also log where the program connects to, and pass its sync and syncfs on to its disk (call-watch.pl).
  */
 
 import { spawnSync } from 'node:child_process';
@@ -15,6 +15,7 @@ import { constants, release } from 'node:os';
 import path from 'node:path';
 import { getSystemErrorName } from 'node:util';
 import { ordealDirectory } from '../../../runtime/compiled.ts';
+import { SYNC_ALL_IOCTL } from '../disk/control.ts';
 import { readOrEmpty } from './process-tree.ts';
 
 const SCRIPT = 'world/processes/supervisor/reaper.pl';
@@ -24,7 +25,7 @@ const SYSTEM_CALLS: { readonly [architecture: string]: readonly [prctl: number, 
   arm64: [167, 157],
 };
 
-const WATCH_SCRIPT = 'world/processes/supervisor/connection-watch.pl';
+const WATCH_SCRIPT = 'world/processes/supervisor/call-watch.pl';
 /** The numbers that WATCH_SCRIPT needs, on x64 and on arm64. `architecture` is the AUDIT_ARCH of seccomp(2). */
 const WATCH_NUMBERS = {
   architecture: [0xc000003e, 0xc00000b7],
@@ -40,14 +41,31 @@ const WATCH_NUMBERS = {
   sendmsg: [46, 211],
   sendto: [44, 206],
   signalfd4: [289, 74],
+  sync: [162, 81],
+  syncfs: [306, 267],
 } as const;
 /** Earlier kernels can hold a system call, but cannot let it go on. */
 const WATCH_KERNEL_MIN = '5.5';
 
 /** Asks for a log of the program's connections, in the file `log` and under the name `node`. */
-export interface ConnectionWatch {
+interface ConnectionWatch {
   readonly node: string;
   readonly log: string;
+}
+
+/** Asks that the program's sync and syncfs reach the disk that is mounted at `directory`. */
+interface SyncWatch {
+  readonly directory: string;
+  /** Forgoes the watch where it would keep setuid from working. */
+  readonly needsSetuid: boolean;
+  /** The program has started without the watch. */
+  onUnavailable(): void;
+}
+
+/** Only a program that runs under a reaper can be watched. */
+export interface CallWatches {
+  readonly connectionWatch?: ConnectionWatch;
+  readonly syncWatch?: SyncWatch;
 }
 
 export interface SpawnCommand {
@@ -56,11 +74,13 @@ export interface SpawnCommand {
 }
 
 export type ReaperReport =
-  /** The watch on connections keeps this program from gaining privileges by setuid, setgid or a file capability. */
+  /** Precedes `started` if the program's system calls are watched. */
+  | { readonly kind: 'watched' }
+  /** The watch keeps this program from gaining privileges by setuid, setgid or a file capability. */
   | { readonly kind: 'denied'; readonly file: string }
   | { readonly kind: 'started'; readonly pid: number }
   | { readonly kind: 'failed'; readonly error: string }
-  /** Precedes `ended` if a signal interrupted a call that the watch on connections held. */
+  /** Precedes `ended` if a signal interrupted a call that the watch held. */
   | { readonly kind: 'interrupted' }
   | { readonly kind: 'ended'; readonly code: number | null; readonly signal: string | null }
   /** An orphan has ended. */
@@ -93,7 +113,7 @@ function tryReaper(): boolean {
  * The reaper reports on descriptor 3. It gets the program's arguments and environment in numbered variables, so that
  * LD_PRELOAD and PERL5OPT do not act on it, and a search for the program's command line does not find it.
  */
-export function wrapInReaper({ command, env }: SpawnCommand, watch?: ConnectionWatch): SpawnCommand {
+export function wrapInReaper({ command, env }: SpawnCommand, watches: CallWatches = {}): SpawnCommand {
   const script = path.join(ordealDirectory(), SCRIPT);
   const variables = Object.entries(env).flatMap(([name, value]) => (value === undefined ? [] : `${name}=${value}`));
   const toNumberedVariables = (prefix: string, items: readonly string[]) =>
@@ -102,33 +122,37 @@ export function wrapInReaper({ command, env }: SpawnCommand, watch?: ConnectionW
     command: ['perl', script, ...(SYSTEM_CALLS[process.arch] ?? []).map(String)],
     env: {
       PATH: process.env.PATH,
-      ...(watch && buildWatchEnv(watch)),
+      ...buildWatchEnv(watches),
       ...toNumberedVariables('WORD_', command),
       ...toNumberedVariables('VARIABLE_', variables),
     },
   };
 }
 
-function buildWatchEnv({ node, log }: ConnectionWatch): NodeJS.ProcessEnv {
+function buildWatchEnv({ connectionWatch, syncWatch }: CallWatches): NodeJS.ProcessEnv {
+  if (connectionWatch === undefined && syncWatch === undefined) return {};
   if (release().localeCompare(WATCH_KERNEL_MIN, 'en', { numeric: true }) < 0) return {};
   const column = process.arch === 'x64' ? 0 : 1;
   return {
     WATCH_SCRIPT: path.join(ordealDirectory(), WATCH_SCRIPT),
-    WATCH_NODE: node,
-    WATCH_LOG: log,
+    WATCH_NODE: connectionWatch?.node,
+    WATCH_LOG: connectionWatch?.log,
+    WATCH_DISK: syncWatch?.directory,
+    WATCH_SYNC_IOCTL: String(SYNC_ALL_IOCTL),
+    WATCH_NEEDS_SETUID: syncWatch?.needsSetuid ? '1' : '',
     WATCH_CALLS: Object.entries(WATCH_NUMBERS)
       .map(([name, numbers]) => `${name} ${numbers[column]}`)
       .join(' '),
   };
 }
 
-/** Parses "started PID", "failed ERRNO", "ended STATUS", "reaped STATUS PID", "denied FILE" or "interrupted". */
+/** Parses "started PID", "failed ERRNO", "ended STATUS", "reaped STATUS PID", "denied FILE", or a kind alone. */
 export function parseReaperReport(line: string): ReaperReport {
   const [kind, digits, pid] = line.split(' ');
   const number = Number(digits);
   if (kind === 'started') return { kind, pid: number };
   if (kind === 'denied') return { kind, file: line.slice('denied '.length) };
-  if (kind === 'interrupted') return { kind };
+  if (kind === 'watched' || kind === 'interrupted') return { kind };
   if (kind === 'failed') return { kind, error: getSystemErrorName(-number) };
   if (kind === 'reaped') return { kind, pid: Number(pid), ...parseWaitStatus(number) };
   return { kind: 'ended', ...parseWaitStatus(number) };

@@ -58,7 +58,7 @@ describe.skipIf(lacks('mount')).concurrent('on a mounted disk', () => {
     const { told, data } = await run(['power'], { options: { sync: 'never' }, ...IMPATIENT });
     expect(told).toMatch(LOSS);
     expect(describePowerLoss(data)[0]).toMatch(/n1 lost \d+ (bytes|kB) of journal \(not synced/);
-    expect(renderReport(data)).toMatch(/of journal \(not synced[^<]*syncfs/);
+    expect(renderReport(data)).toMatch(/of journal \(not synced/);
   });
 
   it('a store that keeps its data elsewhere does not pass', async () => {

@@ -8,10 +8,9 @@ import { DiskModel } from '../../../../world/disk/model.ts';
 import { staleRead } from '../../fixtures.ts';
 
 const OWNER = { uid: 0, gid: 0 };
-const UNSURE = expect.stringContaining('may not be real');
 const violation = await staleRead();
 
-function notesOn(lost: Json, provenance = {}): string[] {
+function notesOn(lost: Json): string[] {
   const effect = [{ node: 'n1', at: 0, lost }];
   const cut = parseFault({
     index: 0,
@@ -23,7 +22,7 @@ function notesOn(lost: Json, provenance = {}): string[] {
     effect,
     bit: true,
   });
-  return describePowerLoss({ ...violation, trial: { ...violation.trial, provenance }, faults: [cut] });
+  return describePowerLoss({ ...violation, faults: [cut] });
 }
 
 /** What a store does on a disk whose contents do not matter. */
@@ -49,20 +48,11 @@ function store() {
       disk.sync(inode);
     },
     rename: (name: string, to: string) => disk.rename(root, name, root, to),
-    notes: (provenance = {}) => notesOn(summarizeLoss(disk.cutPower(null)), provenance),
+    notes: () => notesOn(summarizeLoss(disk.cutPower(null))),
   };
 }
 
 describe("a power cut's explanation", () => {
-  it('does not doubt a loss if the system file says how its store syncs', () => {
-    const [unsure, sure] = [{}, { syncs: 'with fsync' }].map((provenance) => {
-      const { append, notes } = store();
-      append('log');
-      return notes(provenance);
-    });
-    expect(unsure).toEqual([...(sure ?? []), UNSURE]);
-  });
-
   it('leads with an undone rename of a synced file, and leaves out the temporary file', () => {
     const { append, sync, rename, notes } = store();
     sync(append('data.tmp'));
@@ -81,7 +71,6 @@ describe("a power cut's explanation", () => {
     append('log');
     expect(notes()).toEqual([
       expect.stringMatching(/n1 lost 10 bytes of log \(not synced.* and the rename of meta.tmp to meta\.$/),
-      UNSURE,
     ]);
   });
 
@@ -99,17 +88,9 @@ describe("a power cut's explanation", () => {
     );
   });
 
-  it('does not doubt the loss in a file that the store syncs again and again', () => {
-    const { append, sync, notes } = store();
-    for (const _ of [1, 2]) sync(append('log'));
-    append('log');
-    expect(notes()).toEqual([expect.stringMatching(/may be unrelated: n1 lost 10 bytes of log\.$/)]);
-  });
-
   it('reads a record that only counts directory changes', () => {
     expect(notesOn({ files: [], directoryChanges: 2 })).toEqual([
       expect.stringMatching(/n1 lost 2 directory changes/),
-      UNSURE,
     ]);
   });
 });

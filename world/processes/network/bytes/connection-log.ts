@@ -1,5 +1,5 @@
 /**
- * Reads the log in which the nodes' reapers say where the nodes connect to (supervisor/connection-watch.pl). A line is
+ * Reads the log in which the nodes' reapers say where the nodes connect to (supervisor/call-watch.pl). A line is
  * written before its system call goes on, so even the shortest connection is in the log. Clients, hooks and other
  * programs never are.
  *

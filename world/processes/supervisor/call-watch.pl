@@ -1,5 +1,6 @@
-# The part of reaper.pl that logs where a node connects to, and on which sockets it listens. The log's format is in
-# network/bytes/connection-log.ts.
+# The part of reaper.pl that watches a node's system calls, for either or both of two purposes:
+# * It logs where the node connects to, and on which sockets it listens (network/bytes/connection-log.ts).
+# * It passes sync and syncfs on to the node's mounted disk, because Linux does not send them to a FUSE server.
 #
 # A seccomp filter holds a thread in each such system call until this process has read the arguments, and the call then
 # goes on unchanged (seccomp_unotify(2)). All descendants inherit the filter, and unlike LD_PRELOAD it also applies to
@@ -8,7 +9,7 @@
 # A signal interrupts a held call, even one that Linux itself never interrupts, such as a connect that does not block.
 # The kernel then withdraws the notification. It numbers them in order, so a missing number shows that this happened.
 
-my ($NODE, $LOG_PATH) = @ENV{qw(WATCH_NODE WATCH_LOG)};
+my ($NODE, $LOG_PATH, $DISK, $SYNC_IOCTL) = @ENV{qw(WATCH_NODE WATCH_LOG WATCH_DISK WATCH_SYNC_IOCTL)};
 my %CALL = map { /^\d+$/ ? $_ + 0 : $_ } split / /, $ENV{WATCH_CALLS};
 my ($AF_INET, $AF_INET6, $SIGCHLD, $WNOHANG, $EPERM, $EACCES, $AT_FDCWD) = (2, 10, 17, 1, 1, 13, -100);
 my ($NOTIF_RECV, $NOTIF_SEND, $NOTIF_SET_FLAGS) = (0xc0502100, 0xc0182101, 0x40082104);
@@ -17,20 +18,23 @@ my ($EPOCH_BYTES, $MMSGHDR_BYTES, $MESSAGES_MAX, $PATH_MAX) = (16, 64, 1024, 409
 my ($log, $notifications, $child_signals, $last_id, $has_interrupted, $is_restricted);
 # What has been logged in the current epoch.
 my ($epoch, %logged) = ('');
+# The children that wait for the disk to sync, by their process ids.
+my %is_syncing;
 
-sub write_log { syswrite $log, "$NODE @_\n" }
+sub write_log { syswrite $log, "$NODE @_\n" if $log }
 
 # Returns a descriptor for the notifications, or -1.
 sub install_filter {
   my ($LOAD, $JUMP_IF_EQUAL, $RETURN, $ALLOW, $NOTIFY) = (0x20, 0x15, 0x06, 0x7fff0000, 0x7fc00000);
-  my @held = @CALL{qw(connect bind listen sendmsg sendmmsg)};
+  my @held = @CALL{qw(sync syncfs)};
+  push @held, @CALL{qw(connect bind listen sendmsg sendmmsg)} if $log;
   push @held, @CALL{qw(execve execveat)} if $is_restricted;
   # An instruction is a code, how many to skip if true and if false, and a value. Offsets are those of seccomp_data.
   my @program = (
     [$LOAD, 0, 0, 4], [$JUMP_IF_EQUAL, 0, @held + 4, $CALL{architecture}],
     [$LOAD, 0, 0, 0], map({ [$JUMP_IF_EQUAL, @held + 3 - $_, 0, $held[$_]] } 0 .. $#held),
     # sendto is held only if its sixth argument, the length of an address, is not 0.
-    [$JUMP_IF_EQUAL, 0, 2, $CALL{sendto}], [$LOAD, 0, 0, 56], [$JUMP_IF_EQUAL, 0, 1, 0],
+    [$JUMP_IF_EQUAL, 0, 2, $CALL{sendto}], [$LOAD, 0, 0, 56], [$JUMP_IF_EQUAL, 0, $log ? 1 : 0, 0],
     [$RETURN, 0, 0, $ALLOW], [$RETURN, 0, 0, $NOTIFY],
   );
   my $instructions = join '', map { pack 'SCCL', @$_ } @program;
@@ -46,20 +50,22 @@ sub install_filter {
 
 # Call this before the program is forked. Returns whether it will be watched.
 sub start_watch {
-  open $log, '+>>', $LOG_PATH or return 0;
+  return 0 if $LOG_PATH && !open $log, '+>>', $LOG_PATH;
   my $descriptor = install_filter();
   # Without CAP_SYS_ADMIN, a filter needs no_new_privs, under which setuid and file capabilities have no effect.
   my $PR_SET_NO_NEW_PRIVS = 38;
-  if ($descriptor < 0 && $! == $EACCES && syscall($ARGV[0] + 0, $PR_SET_NO_NEW_PRIVS, 1, 0, 0, 0) == 0) {
+  my $may_restrict = $descriptor < 0 && $! == $EACCES && !$ENV{WATCH_NEEDS_SETUID};
+  if ($may_restrict && syscall($ARGV[0] + 0, $PR_SET_NO_NEW_PRIVS, 1, 0, 0, 0) == 0) {
     $is_restricted = 1;
     $descriptor = install_filter();
   }
   write_log($descriptor < 0 ? 'hidden' : 'watched');
   return 0 if $descriptor < 0;
-  open $notifications, '<&=', $descriptor or die "cannot watch connections: $!\n";
+  open $notifications, '<&=', $descriptor or die "cannot watch system calls: $!\n";
   # From Linux 6.6 on, this switches between a held thread and this process without a trip through the scheduler.
   ioctl $notifications, $NOTIF_SET_FLAGS, 1;
   draw_notification_id();
+  report('watched');
   return 1;
 }
 
@@ -156,6 +162,7 @@ sub inspect_program {
 
 sub inspect_call {
   my ($thread, $call, $descriptor, @arguments) = @_;
+  return if $call == $CALL{sync} || $call == $CALL{syncfs};
   return inspect_program($thread, $AT_FDCWD, $descriptor) if $call == $CALL{execve};
   return inspect_program($thread, unpack('l', pack 'L', $descriptor), $arguments[0]) if $call == $CALL{execveat};
   my $socket = "/proc/$thread/fd/" . ($descriptor & 0xffffffff);
@@ -179,6 +186,39 @@ sub inspect_call {
   log_destination($thread, $call, $socket, read_at($memory, $_, 24)) for grep { $_ } @pointers;
 }
 
+# Lets a held call go on, or makes it fail with an error number.
+sub send_response {
+  my ($id, $error) = @_;
+  my $FLAG_CONTINUE = 1;
+  my $response = pack 'Q q l L', $id, 0, -$error, $error ? 0 : $FLAG_CONTINUE;
+  return ioctl $notifications, $NOTIF_SEND, $response;
+}
+
+# Pages written through mmap stay in the kernel, unseen by the disk, until any descriptor of their file is closed.
+sub write_back_mapped_pages {
+  opendir my $directory, $_[0] or return;
+  for my $path (map { "$_[0]/$_" } grep { !/^\.\.?\z/ } readdir $directory) {
+    lstat $path or next;
+    if (-d _) { write_back_mapped_pages($path) }
+    elsif (-f _) { open my $file, '<', $path }
+  }
+}
+
+# Any syncfs counts, since the node's directory would be on the same file system as its other files without Ordeal.
+# A child waits for the disk, because a fault may stall the sync, and the node's other threads must go on meanwhile.
+sub sync_disk_and_respond {
+  my ($id) = @_;
+  my $child = fork // return send_response($id, $! + 0);
+  return $is_syncing{$child} = 1 if $child;
+  # A node that is asked to end may still wait for its sync.
+  $SIG{TERM} = 'IGNORE';
+  write_back_mapped_pages($DISK);
+  my $root;
+  my $is_synced = open($root, '<', $DISK) && ioctl $root, $SYNC_IOCTL, 0;
+  send_response($id, $is_synced ? 0 : $! + 0);
+  exit;
+}
+
 sub answer_notification {
   my $notification = "\0" x 80;
   ioctl $notifications, $NOTIF_RECV, $notification or return;
@@ -187,16 +227,17 @@ sub answer_notification {
   $last_id = $id;
   # Whatever happens here, the thread must go on.
   eval { inspect_call(@call); 1 } or write_log('hidden');
-  my $FLAG_CONTINUE = 1;
-  my $response = pack 'Q q l L', $id, 0, 0, $FLAG_CONTINUE;
-  ioctl $notifications, $NOTIF_SEND, $response or $has_interrupted = 1;
+  my (undef, $call, $descriptor) = @call;
+  my $is_sync = $call == $CALL{sync} || $call == $CALL{syncfs} && unpack('l', pack 'L', $descriptor) >= 0;
+  return sync_disk_and_respond($id) if $DISK && $is_sync;
+  send_response($id, 0) or $has_interrupted = 1;
 }
 
 # Makes a child run one held call, so that the numbers before the program's first call and after its last are known.
 sub draw_notification_id {
   my $child = fork // return;
   if ($child == 0) {
-    syscall($CALL{listen}, -1, 0);
+    syscall($CALL{syncfs}, -1);
     kill 'KILL', $$;
   }
   vec(my $wanted, fileno $notifications, 1) = 1;
@@ -233,6 +274,7 @@ sub wait_and_watch {
   vec($wanted, fileno $_, 1) = 1 for $notifications, $child_signals;
   for (;;) {
     my $pid = waitpid -1, $WNOHANG;
+    next if delete $is_syncing{$pid};
     return $pid if $pid != 0;
     select(my $ready = $wanted, undef, undef, undef) > 0 or next;
     sysread $child_signals, my $signal, 128 if vec $ready, fileno $child_signals, 1;
