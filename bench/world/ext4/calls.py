@@ -40,7 +40,6 @@ def call_dirsync(): os.fsync(directory)
 def call_close(name):
     for mapping in mappings.pop(name, []): mapping.close()
     for fd in descriptors.pop(name, {}).values(): os.close(fd)
-def call_syncfs(): assert libc.syncfs(directory) == 0
 def call_wait(ms): time.sleep(ms / 1000)
 
 os.chdir(sys.argv[1])

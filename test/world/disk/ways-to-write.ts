@@ -4,7 +4,8 @@ export const WRITE_SCRIPT = fileURLToPath(new URL('ways-to-write.py', import.met
 export const [OLD, NEW, ZEROS] = ['O', 'N', '\0'].map((byte) => byte.repeat(4096)) as [string, string, string];
 
 /**
- * What the file holds after each case and a power cut. ext4 differs in keeping the data of syncfs and sync_file_range.
+ * What the file holds after each case and a power cut. ext4 also keeps the data of sync_file_range. A mount
+ * sees syncfs only under a node's reaper.
  */
 const CASES = [
   [NEW, 'fsync fdatasync fsync_other_descriptor O_SYNC O_DSYNC RWF_DSYNC O_DIRECT O_DIRECT_O_DSYNC'],

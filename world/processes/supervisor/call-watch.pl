@@ -200,7 +200,7 @@ sub write_back_mapped_pages {
   for my $path (map { "$_[0]/$_" } grep { !/^\.\.?\z/ } readdir $directory) {
     lstat $path or next;
     if (-d _) { write_back_mapped_pages($path) }
-    elsif (-f _) { open my $file, '<', $path }
+    elsif (-f _ && open my $file, '<', $path) { close $file }
   }
 }
 

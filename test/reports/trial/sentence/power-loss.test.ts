@@ -89,8 +89,6 @@ describe("a power cut's explanation", () => {
   });
 
   it('reads a record that only counts directory changes', () => {
-    expect(notesOn({ files: [], directoryChanges: 2 })).toEqual([
-      expect.stringMatching(/n1 lost 2 directory changes/),
-    ]);
+    expect(notesOn({ files: [], directoryChanges: 2 })).toEqual([expect.stringMatching(/n1 lost 2 directory changes/)]);
   });
 });

@@ -5,7 +5,7 @@ import { lacks, lacksPtrace } from '../../../../needs.ts';
 import { DURABLE_CONTENT_BY_CASE, NEW, OLD, WRITE_SCRIPT } from '../../../disk/ways-to-write.ts';
 import { createMachine } from './machine.ts';
 
-/** Unlike a mount, the simulator sees syncfs. */
+/** Unlike a mount without a reaper, the simulator sees syncfs. */
 const KEPT_ONLY_HERE = ['syncfs'];
 
 describe.skipIf(lacks('python3') || (await lacksPtrace()))("a simulated server's disk", () => {
