@@ -1,6 +1,6 @@
 /**
  * Keeps secrets out of what Ordeal stores and publishes. A secret is recognised by its place in a text (patterns.ts),
- * or by its value, if the environment or a system file holds it (variables.ts).
+ * by its value, if the environment or a system file holds it (variables.ts), or by its format (private-keys.ts).
  *
  * Nothing is masked inside the simulator: what the agent writes is part of the trace, which must not depend on the
  * secrets that a machine happens to have. Its texts are masked when they are recorded.
@@ -8,6 +8,7 @@
 
 import { IS_AGENT } from '../is-agent.ts';
 import { locateSecretsByPattern, type TextRange } from './patterns.ts';
+import { locatePrivateKeys } from './private-keys.ts';
 import { ValueIndex } from './value-index.ts';
 import { classifyOtherVariable, findSecretsInVariable } from './variables.ts';
 
@@ -68,7 +69,7 @@ export interface MaskOptions {
 
 export function maskSecrets(text: string, { onlyKnownValues }: MaskOptions = {}): string {
   if (IS_AGENT || text.length <= MASK.length) return text;
-  const ranges = getIndex().locate(text);
+  const ranges = getIndex().locate(text).concat(locatePrivateKeys(text));
   return replaceRanges(text, onlyKnownValues ? ranges : ranges.concat(locateSecretsByPattern(text)), () => MASK);
 }
 
@@ -78,8 +79,14 @@ export function maskBytes(bytes: string, { onlyKnownValues }: MaskOptions = {}):
   const byPattern = onlyKnownValues
     ? []
     : locateSecretsByPattern(bytes.replace(CONTROL_BYTES, ({ length }) => '\n'.repeat(length)));
-  return replaceRanges(bytes, getIndex().locate(bytes).concat(byPattern), (length) => '*'.repeat(length));
+  return replaceRanges(bytes, getIndex().locate(bytes).concat(byPattern, locatePrivateKeys(bytes)), createStars);
 }
+
+/** Like `maskBytes`, but much faster, because it looks for nothing else. */
+export const maskPrivateKeyBytes = (bytes: string): string =>
+  replaceRanges(bytes, locatePrivateKeys(bytes), createStars);
+
+const createStars = (length: number): string => '*'.repeat(length);
 
 /** Masks the texts in JSON data. Returns the same object if it has no secret. */
 export function maskData<T>(data: T, field = ''): T {

@@ -7,6 +7,7 @@ import fs from 'node:fs';
 import path from 'node:path';
 import { selectOwnFrames } from '../../diagnosis/io/own-frames.ts';
 import type { CallFrame } from '../../history/io-events.ts';
+import { maskPrivateKeyBytes } from '../../runtime/secrets/mask.ts';
 import { maskSourceLines } from '../../runtime/secrets/source-code.ts';
 import { isInside } from '../../runtime/slashes.ts';
 import { truncate } from '../../runtime/text.ts';
@@ -43,7 +44,7 @@ function readSource(file: string, projectRoot: string): string[] {
     if (!SOURCE_FILE.test(real) || !isInside(fs.realpathSync(projectRoot), real)) return [];
     const status = fs.statSync(real);
     return status.isFile() && status.size <= FILE_BYTES_MAX
-      ? fs.readFileSync(real, 'utf8').trimEnd().split(/\r?\n/)
+      ? maskPrivateKeyBytes(fs.readFileSync(real, 'utf8')).trimEnd().split(/\r?\n/)
       : [];
   } catch {
     return [];

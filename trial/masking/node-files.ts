@@ -7,11 +7,20 @@ import fs from 'node:fs';
 import path from 'node:path';
 import { gunzipSync, gzipSync } from 'node:zlib';
 import { copyNodeFiles, isOutputCopy } from '../../history/store/node-files.ts';
-import { knowsSecrets, type MaskOptions, maskBytes } from '../../runtime/secrets/mask.ts';
+import { knowsSecrets, maskBytes, maskPrivateKeyBytes } from '../../runtime/secrets/mask.ts';
+import { KEY_CHARS_MAX } from '../../runtime/secrets/private-keys.ts';
 import { BLOCK_BYTES, readWrittenBlocks } from '../../runtime/written-blocks.ts';
 
 const WINDOW_BYTES = 64 * BLOCK_BYTES;
+const OVERLAP_BYTES = KEY_CHARS_MAX + BLOCK_BYTES;
 const UNPACKED_BYTES_MAX = 64 * 2 ** 20;
+
+type Mask = (bytes: string) => string;
+
+function chooseMask(name: string): Mask {
+  if (isOutputCopy(name)) return maskBytes;
+  return knowsSecrets() ? (bytes) => maskBytes(bytes, { onlyKnownValues: true }) : maskPrivateKeyBytes;
+}
 
 /** Follows no link. */
 export function maskNodeFiles(folder: string, name = '.'): void {
@@ -20,9 +29,9 @@ export function maskNodeFiles(folder: string, name = '.'): void {
     const entry = fs.lstatSync(file);
     if (entry.isDirectory())
       for (const child of fs.readdirSync(file)) maskNodeFiles(folder, path.posix.join(name, child));
-    else if (entry.isFile() && (isOutputCopy(name) || knowsSecrets())) {
-      const options = { onlyKnownValues: !isOutputCopy(name) };
-      if (!(/\.t?gz$/.test(name) && maskGzipFile(file, options))) maskPlainFile(file, options);
+    else if (entry.isFile()) {
+      const mask = chooseMask(name);
+      if (!(/\.t?gz$/.test(name) && maskGzipFile(file, mask))) maskPlainFile(file, mask);
     }
   } catch (error) {
     // A trial may have no files, and a server that runs as another user leaves some that we cannot open.
@@ -31,14 +40,14 @@ export function maskNodeFiles(folder: string, name = '.'): void {
 }
 
 /** False if the file cannot be unpacked. */
-function maskGzipFile(file: string, options: MaskOptions): boolean {
+function maskGzipFile(file: string, mask: Mask): boolean {
   let bytes: string;
   try {
     bytes = gunzipSync(fs.readFileSync(file), { maxOutputLength: UNPACKED_BYTES_MAX }).toString('latin1');
   } catch {
     return false;
   }
-  const masked = maskBytes(bytes, options);
+  const masked = mask(bytes);
   if (masked !== bytes) {
     makeOwnFile(file);
     fs.writeFileSync(file, gzipSync(Buffer.from(masked, 'latin1')));
@@ -46,10 +55,10 @@ function maskGzipFile(file: string, options: MaskOptions): boolean {
   return true;
 }
 
-function maskPlainFile(file: string, options: MaskOptions): void {
+function maskPlainFile(file: string, mask: Mask): void {
   const patches: { start: number; length: number }[] = [];
   for (const { start, bytes } of readWindows(file)) {
-    const masked = maskBytes(bytes, options);
+    const masked = mask(bytes);
     if (masked !== bytes)
       for (const stars of masked.matchAll(/\*+/g))
         patches.push({ start: start + stars.index, length: stars[0].length });
@@ -72,7 +81,7 @@ function* readWindows(file: string): Generator<{ start: number; bytes: string }>
     const isAdjacent = block.start === start + bytes.length;
     if (!isAdjacent || bytes.length >= WINDOW_BYTES) {
       yield { start, bytes };
-      bytes = isAdjacent ? bytes.slice(-BLOCK_BYTES) : '';
+      bytes = isAdjacent ? bytes.slice(-OVERLAP_BYTES) : '';
       start = block.start - bytes.length;
     }
     bytes += block.bytes.toString('latin1');

@@ -2,6 +2,7 @@
  * Keeps the tail of a program's output and its first error line, so that a message can explain why the program exited.
  */
 
+import { KeyLineMasker } from '../../runtime/secrets/private-keys.ts';
 import type { LogLevel } from '../host.ts';
 import { truncateLogLine } from '../log-limit.ts';
 import { findExitCauseLine, isErrorLine } from '../processes/supervisor/exit-output.ts';
@@ -13,13 +14,15 @@ const KEPT_LINES = 1000;
 
 export class ProgramOutput {
   readonly #kept: string[] = [];
+  /** A message that quotes the last lines may lack the marker by which a key is known. */
+  readonly #keys = new KeyLineMasker();
   #firstError: string | undefined;
   #countSinceMark = 0;
 
   /** Returns the line as the log shows it, and the level with which it began. */
   add(line: string): { readonly text: string; readonly level: LogLevel | undefined } {
     const [, level, rest] = /^\[(debug|info|warn|error)\] (.*)$/.exec(line) ?? [];
-    const text = truncateLogLine(rest ?? line);
+    const text = truncateLogLine(this.#keys.mask(rest ?? line));
     if (this.#kept.length >= KEPT_LINES) this.#kept.shift();
     this.#kept.push(text);
     this.#countSinceMark++;
