@@ -4,6 +4,7 @@
  */
 
 import { toRecordedCompletion } from '../checker/models/mismatch.ts';
+import { isReadOnlyOperation } from '../history/declarations/questions.ts';
 import type { Operation } from '../history/operation.ts';
 import { collectFunctionNames } from '../history/operation-names.ts';
 import { isResponse } from '../runtime/user-code/user-results.ts';
@@ -14,6 +15,7 @@ import {
   outcomeOfCall,
   outcomeOfError,
 } from '../systems/define/client/call-outcome.ts';
+import { RedirectWatch } from '../systems/define/client/redirects.ts';
 import { type TextBody, TextValues } from '../systems/define/client/text-values.ts';
 import {
   buildCallValue,
@@ -130,16 +132,18 @@ function recordCall(
     // Never reuse a process whose operation may still take effect.
     if (call.outcome !== 'info') recording.idle.push({ process, since: completedAt });
   };
+  const redirects = new RedirectWatch();
   const onError = (error: unknown): void => complete(nowNs(), outcomeOfError(error));
   const onAnswer = async (value: unknown): Promise<void> => {
     const at = nowNs();
+    if (!isReadOnlyOperation({ f })) redirects.requireMethodKept();
     // A response is cloned, so that the test can still read its body.
     const outcome = outcomeOfCall(f, isResponse(value) ? value.clone() : value);
     complete(at, outcome instanceof Promise ? await outcome : outcome);
   };
   let answer: unknown;
   try {
-    answer = invoke();
+    answer = redirects.run(invoke);
   } catch (error) {
     onError(error);
     throw error;

@@ -37,6 +37,7 @@ import { judgeLastProbes } from './verdict/last-probes.ts';
 import { reviseVerdict } from './verdict/revisions.ts';
 import { toSanitizerAnomaly } from './verdict/sanitizer-reports.ts';
 import { TermRegressionCheck } from './verdict/term-regression.ts';
+import { findUnparsedValue } from './verdict/unparsed-values.ts';
 
 export interface DriveOptions {
   readonly onProgress?: (progress: TrialProgress) => void;
@@ -236,6 +237,8 @@ export class TrialRun {
     const judgeOptions = drive?.finalReads?.judgeOptions ?? buildUnfinishedJudgeOptions(spec);
     const historyVerdict = await judge(operations, { ...judgeOptions, ...clockFaultsOf(spec, [...faults.values()]) });
     const judged = await judgeLastProbes(historyVerdict, spec, operations, drive?.lastProbes);
+    const unparsed = judged.outcome === 'violation' ? findUnparsedValue(operations, this.workload) : null;
+    if (unparsed !== null) failures.push({ at: 0, reason: unparsed, detail: { spoilsHistory: true } });
     // A late reply is judged, but is no sign that the system served.
     const timedOut = drive?.timedOut;
     const withoutLateReplies = timedOut

@@ -181,6 +181,11 @@ export const SENTENCES = {
     `client.cas answered ${answer}: it must return true, or false if the value did not match`,
   'update-returned-false': ({ name }: StringFields<'name'>) =>
     `client.${name} returned false, but a call that returns counts as done: throw if it failed (NotDone if it surely had no effect), and otherwise return nothing`,
+  'redirected-to-get': ({ method, status }: StringFields<'method'> & NumberFields<'status'>) =>
+    `a redirect with HTTP ${status} turned a ${method} into a GET, so the write may not have been made: only 307 and ` +
+    "308 keep the method. If the redirect itself means success, pass `redirect: 'manual'` to fetch, and return nothing",
+  'value-unparsed': ({ call, answer }: StringFields<'call' | 'answer'>) =>
+    `${call} returned the text ${answer} for a value that was not written as text: parse it in the client, as with JSON.parse`,
   'answer-not-json': ({ name, answer }: StringFields<'name' | 'answer'>) =>
     `${name} answered ${answer}, which is not a JSON value`,
   'workload-mistaken': ({ name, workload, cause }: StringFields<'name' | 'workload' | 'cause'>) =>
@@ -302,8 +307,8 @@ export const SENTENCES = {
     `step of the model accepts every answer that was tried, also for ${name}: no answer could have been wrong`,
   'nothing-written': () => 'nothing was ever written, and nothing was found: no answer was put to the test',
   'script-unanswered': () => 'no call of the script succeeded; note that its times are in nanoseconds',
-  'never-refused': () =>
-    'no acquire was ever refused, so the lock may exclude nobody: state how long a hold lasts, with holdMs in the system or --hold-time',
+  'hold-time-unstated': () =>
+    'two holders at once would not have been noticed: state how long a hold lasts, with holdMs in the system or --hold-time',
   'model-untested': ({ why }: StringFields<'name' | 'why'>) => why,
 
   // The checker

@@ -85,7 +85,7 @@ function isHindered({ attempt: { command, world, whenSimulated }, truth }: Run):
 
 export const shouldPass = (run: Run): boolean =>
   run.attempt.flaws.length === 0 &&
-  !['neither', 'unnamed'].includes(run.attempt.lease) &&
+  !['untimed', 'neither', 'unnamed'].includes(run.attempt.lease) &&
   isSound(run.attempt) &&
   !isHindered(run) &&
   !run.truth.notes.has('filled up') &&
@@ -146,11 +146,10 @@ export const PROPERTIES = {
     return `in its trial ${trial.number} the store answered ${JSON.stringify(trial.contradiction)}`;
   },
 
-  'a lease passes only if it excludes, or if the pass says that this was not checked'(run) {
+  'a lease passes only if it has a hold time, and excludes'(run) {
     const { workload, lease, flaws, flawedTrial, quirks, faults } = run.attempt;
     if (workload !== 'lease' || !passed(run)) return null;
-    if (lease === 'neither') return 'it has neither tokens nor a hold time';
-    if (lease === 'untimed' && !listsGap(run, 'exclusion was not checked')) return 'the pass does not say so';
+    if (lease === 'untimed' || lease === 'neither') return 'it has no hold time';
     // Without a hold time, a store that is often unavailable seems to refuse.
     const mustShow = statesHoldTime(run.attempt) || (quirks.length === 0 && faults?.length === 0);
     return flaws.includes('grants-all') && flawedTrial === null && mustShow ? 'it granted every acquire' : null;

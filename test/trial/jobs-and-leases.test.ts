@@ -17,7 +17,7 @@ it.each([
   [{ flaw: 'forgets-tokens' }, 'token-not-higher'],
   [{ flaw: 'stops-granting' }, 'no-progress'],
 ])('leases with %j: %s', async (options, expected) => {
-  const load = { clients: 12, keys: 1, timeMs: 1500, faults: [] };
+  const load = { clients: 12, keys: 1, timeMs: 1500, faults: [], holdMs: 20 };
   const { verdict } = await simulateTrial(
     ownSpec({ seed: 1, world: 'simulator', system, workload: 'lease', options, ...load }),
   );

@@ -23,9 +23,9 @@ const USUAL = { seed: 1, world: 'simulator', system, workload: 'lease', keys: 1,
 const simulate = (fields: Partial<SpecInput>) => simulateTrial(ownSpec({ ...USUAL, faults: [], ...fields }));
 
 it.each<[Partial<SpecInput>, string, string]>([
-  [{}, 'pass', 'exclusion was not checked'],
+  [{}, 'vacuous', 'hold-time-unstated'],
   [{ holdMs: 20 }, 'pass', '"holdMs":20'],
-  [{ options: { flaw: 'grants-all' } }, 'vacuous', 'never-refused'],
+  [{ options: { flaw: 'grants-all' } }, 'vacuous', 'hold-time-unstated'],
   [{ options: { flaw: 'grants-all' }, holdMs: 20 }, 'violation', 'lease-held-twice'],
   [{ options: { flaw: 'expires-early' }, holdMs: 20 }, 'violation', 'lease-held-twice'],
   [{ options: { tokens: false } }, 'vacuous', '--hold-time'],

@@ -7,7 +7,7 @@
  * - pass: every phase gave positive evidence.
  */
 
-import { lacksRefusal } from '../../checker/models/lease/refusals.ts';
+import { lacksRefusal, onlyIssuesTokens } from '../../checker/models/lease/refusals.ts';
 import { isObservedMismatch } from '../../checker/models/mismatch.ts';
 import { countHistory } from '../../checker/statistics.ts';
 import {
@@ -356,7 +356,7 @@ function findUntested({ spec, operations, judged, faults, drive, coverage }: Tri
   const skippedObservers = operations.some(({ outcome, result }) => outcome === 'ok' && result !== null) ? [] : skipped;
   return [
     ...skippedObservers.map((name) => because('operation-skipped', { name })),
-    ...(lacksHoldTime(spec) && lacksRefusal(main) ? [because('never-refused')] : []),
+    ...(lacksHoldTime(spec) && !onlyIssuesTokens(main) ? [because('hold-time-unstated')] : []),
     ...findNeverSucceededReasons(main, operationKindOf).map(onOneLine),
     ...findVacuousTrialReasons(
       statistics,

@@ -23,7 +23,7 @@ import { describeSparedFiles, markIneffectiveCuts } from './power-cuts.ts';
 import { hasSurvivingWrites } from './surviving-writes.ts';
 
 /** A script asks only about its own calls, and a correct store may refuse some of them. One must succeed. */
-const LOW_LOAD_REASONS = ['few-succeeded', 'few-overlapped', 'kind-never-succeeded', 'never-refused'];
+const LOW_LOAD_REASONS = ['few-succeeded', 'few-overlapped', 'kind-never-succeeded', 'hold-time-unstated'];
 
 /** Deletes are rare. Among fewer successful operations than this, there may be none by chance. */
 const OK_FOR_A_DELETE = 200;

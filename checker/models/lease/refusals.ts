@@ -32,8 +32,7 @@ export function hasContention(operations: readonly Operation[], holds: readonly 
 }
 
 /**
- * Whether no acquire was ever refused: the weaker test, for a trial without a hold time. It is not applied to history
- * files, which may list only the grants.
+ * Whether no acquire was ever refused.
  */
 export function lacksRefusal(operations: readonly Operation[]): boolean {
   const acquires = operations.filter(({ f }) => f === 'acquire');
@@ -46,10 +45,11 @@ export function lacksRefusal(operations: readonly Operation[]): boolean {
 }
 
 /**
- * A service that only hands out rising numbers, such as epochs, has no reason to refuse. It is recognised by its
- * releases, which succeed without saying whether the owner held anything.
+ * A service that only hands out rising numbers, such as epochs, has no reason to refuse. It is recognised by that,
+ * and by its releases, which succeed without saying whether the owner held anything.
  */
-function onlyIssuesTokens(operations: readonly Operation[]): boolean {
+export function onlyIssuesTokens(operations: readonly Operation[]): boolean {
   const releases = operations.filter(({ f, outcome }) => f === 'release' && outcome === 'ok');
-  return releases.length > 0 && releases.every(({ result }) => result === null);
+  const hasRefused = operations.some(({ f, result }) => f === 'acquire' && result === false);
+  return !hasRefused && releases.length > 0 && releases.every(({ result }) => result === null);
 }

@@ -1,7 +1,11 @@
 /** Adapts a user's promise-based client to a callback-based connection, and maps its results and errors to outcomes. */
 
 import { replaceInArgument } from '../../../history/declarations/keys-and-values.ts';
-import { listMethodArguments, reportsFoundValue } from '../../../history/declarations/questions.ts';
+import {
+  isReadOnlyOperation,
+  listMethodArguments,
+  reportsFoundValue,
+} from '../../../history/declarations/questions.ts';
 import { type Invocation, isRecord, type Json } from '../../../history/operation.ts';
 import { because, type Reason } from '../../../history/reasons/reason.ts';
 import { findErrorLocation } from '../../../runtime/user-code/user-file.ts';
@@ -19,6 +23,7 @@ import {
 } from './call-outcome.ts';
 import { callWatchingFetch, classifyClientError } from './client-mistakes.ts';
 import { isHttpUrl } from './node-addresses.ts';
+import { RedirectWatch } from './redirects.ts';
 import type { TextValues } from './text-values.ts';
 
 type Outcome = Omit<ClientAnswer, 'node'>;
@@ -211,12 +216,13 @@ async function invokeMethod(
   const input = toStrictJson(replaceInArgument(invocation, { key: (named) => prefix + named }), 'the workload');
   const args = listMethodArguments({ ...invocation, value: input });
   const call = (): unknown => method.apply(client, key === null ? [...args] : [prefix + key, ...args]);
-  if (ignoresResult) return outcomeOfDelete(await callWatchingFetch(call, 'delete', onAnswerFrom));
-  const answer = await outcomeOfCall(
-    f,
-    await callWatchingFetch(call, reportsFoundValue(invocation) ? 'read' : 'change', onAnswerFrom),
-    isNodeDown,
-  );
+  const kind = ignoresResult ? 'delete' : reportsFoundValue(invocation) ? 'read' : 'change';
+  const redirects = new RedirectWatch();
+  const returned = await redirects
+    .run(() => callWatchingFetch(call, kind, onAnswerFrom))
+    .finally(() => isReadOnlyOperation(invocation) || redirects.requireMethodKept());
+  if (ignoresResult) return outcomeOfDelete(returned);
+  const answer = await outcomeOfCall(f, returned, isNodeDown);
   if (isUnconditional && answer.result === false)
     throw new NonsenseError(because('update-returned-false', { name: f }));
   return prefix === '' ? answer : { ...answer, result: removePrefix(answer.result, prefix) };

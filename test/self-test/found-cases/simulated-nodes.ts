@@ -118,7 +118,7 @@ export const SIMULATED_NODES: FoundCases = {
   'a lease that excludes nobody': {
     fields: { ...SIMULATED, flaws: ['grants-all'], lease: 'untimed' },
     outcome: 'vacuous',
-    says: /may exclude nobody/,
+    says: /state how long a hold lasts/,
   },
   'a lease without tokens': {
     fields: { ...SIMULATED, workload: 'lease', lease: 'tokenless' },
