@@ -10,14 +10,12 @@ import { historySourceOf } from '../imported/history-source.ts';
 import { InputError } from '../input-error.ts';
 import type { WithDefinitions } from '../spec/definitions.ts';
 import { parseSpecForJudging, parseStoredVerdict, saveVerdictAndFinish } from '../stored.ts';
-import { conclude, UNDECIDED_CODES } from './conclude.ts';
+import { conclude } from './conclude.ts';
 import { SIMULATOR_DOUBTS } from './revisions.ts';
 import { judgeAsStored } from './stored-judging.ts';
 
 /** The reasons for which a violation was not trusted. The record alone would show it again. */
 const WITHDRAWALS = ['machine-overloaded', 'contradiction-untrusted', ...SIMULATOR_DOUBTS] as const;
-/** The reasons for `unknown` that judging again decides anew. */
-const REDERIVED_CODES: readonly string[] = ['interrupted', 'ended-early', ...UNDECIDED_CODES];
 
 /**
  * Judges the record, stores the verdict and marks the trial as finished. Throws InputError if the history has changed
@@ -40,8 +38,8 @@ export async function judgeRecord(database: ResultsDatabase, trial: TrialRow & W
 }
 
 /**
- * Keeps the replica findings, harness failures and early endings of the first verdict, so that such a trial never
- * becomes a pass.
+ * Keeps the replica findings and harness failures of the first verdict. A trial that did not pass never becomes a pass,
+ * because a pass needs more than the record holds, such as the answers to the last probes.
  */
 function concludeAgain(
   database: ResultsDatabase,
@@ -63,11 +61,12 @@ function concludeAgain(
     interrupted: oldVerdict === null ? trial.state === 'unfinished' : hasEndedEarly(oldVerdict),
   });
   const staysInconclusive =
-    oldVerdict !== null && isInconclusiveByTrial(oldVerdict) && newVerdict.outcome !== 'violation';
+    (oldVerdict?.outcome === 'unknown' || oldVerdict?.outcome === 'vacuous') && newVerdict.outcome !== 'violation';
+  const wouldTurnGreen = oldVerdict !== null && oldVerdict.outcome !== 'pass' && newVerdict.outcome === 'pass';
   const wasHistoryUntrusted =
     oldVerdict?.outcome === 'broken' && oldVerdict.valid === 'unknown' && oldVerdict.keys.length === 0;
   const wasWithdrawn = oldVerdict?.outcome === 'unknown' && hasReason(oldVerdict, ...WITHDRAWALS);
-  const keepsEarlierVerdict = staysInconclusive || wasHistoryUntrusted || wasWithdrawn;
+  const keepsEarlierVerdict = staysInconclusive || wouldTurnGreen || wasHistoryUntrusted || wasWithdrawn;
   return keepsEarlierVerdict
     ? oldVerdict
     : {
@@ -81,8 +80,3 @@ function concludeAgain(
 const hasEndedEarly = (verdict: Verdict): boolean =>
   hasReason(verdict, 'interrupted', 'ended-early') ||
   (verdict.outcome === 'violation' && verdict.judging?.cutShort === true);
-
-/** Whether the running trial found a gap or had trouble, neither of which can be derived from its record. */
-const isInconclusiveByTrial = (verdict: Verdict): boolean =>
-  verdict.outcome === 'vacuous' ||
-  (verdict.outcome === 'unknown' && reasonsOf(verdict).some(({ code }) => !REDERIVED_CODES.includes(code)));

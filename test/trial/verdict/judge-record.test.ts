@@ -59,7 +59,7 @@ describe('judging a record again', () => {
     expect(again).toMatchObject({ ...first, outcome });
   });
 
-  it('decides an undecided history, but passes it only if the trial had no trouble', async () => {
+  it('passes no trial whose last probes were never judged', async () => {
     const store = openResultsDatabase(scratchDirectory(), 'write');
     const { id, verdict } = await runTrial(parseSpec(SPEC), { store });
     const judgeAgain = async (first: Verdict) => {
@@ -68,10 +68,8 @@ describe('judging a record again', () => {
     };
     const reasons = buildVerdictReasons([{ code: 'search-undecided', data: {}, text: 'the search gave up' }]);
     const undecided: Verdict = { ...verdict, outcome: 'unknown', ...reasons };
-    expect(await judgeAgain(undecided)).toBe('pass');
-    expect(await judgeAgain(reviseVerdict(undecided, { preflightDoubt: because('shapes-stopped-store') }))).toBe(
-      'unknown',
-    );
+    expect(await judgeAgain(undecided)).toBe('unknown');
+    expect(await judgeAgain({ ...verdict, outcome: 'violation' })).toBe('violation');
     const judging = { ...verdict.judging!, cutShort: true } as const;
     expect(await judgeAgain({ ...verdict, outcome: 'violation', judging })).toBe('unknown');
     store.close();
