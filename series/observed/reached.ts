@@ -16,13 +16,11 @@ const crashSchema = z.strictObject({
   when: z.enum(['before', 'after']),
 });
 
-export const reachedSchema = z.strictObject({
+export const reachedSchema = z.object({
   crashes: z.array(crashSchema),
   seen: seenSitesSchema.optional(),
   /** A node ended by itself, and its native stack names a checkpoint. */
   endedInCheckpoint: z.boolean().optional(),
-  /** A node ended by itself, late enough for a threshold or a timer to be the cause (late-crash.ts). */
-  endedLate: z.boolean().optional(),
 });
 
 export type SiteCrash = z.output<typeof crashSchema>;

@@ -20,7 +20,6 @@ import type { TimedScenario } from './neighbours.ts';
 import { findNightlyFailureRate, listOtherFailureIds } from './nightly-output.ts';
 import type { RepeatResult } from './repeat-trial.ts';
 import { buildRerunSpec } from './rerun-spec.ts';
-import { isLateCrash } from './sites/late-crash.ts';
 
 export interface RecordedFailure extends FailureSignature, EvidenceRule, TimedScenario {
   /** The check that failed. */
@@ -53,11 +52,10 @@ export function readRecordedFailure(database: ResultsDatabase, trial: TrialRow, 
     ? Infinity
     : proof.reduce((latest, { completedAt }) => Math.max(latest, completedAt ?? Infinity), 0);
   const faults = data.faults.filter(({ startedAt }) => startedAt <= shownAtNs);
-  const endedLate = anomalies.some((anomaly) => isLateCrash(anomaly, data));
   return {
     spec,
     ...(trialTraits(spec).simulatesServers && {
-      reached: { ...readReached(spec, faults, data.verdict), ...(endedLate && { endedLate }) },
+      reached: readReached(spec, faults, data.verdict),
     }),
     oracle: oracleOfAnomaly(anomalies[0]),
     symptoms: listSymptoms(identified),

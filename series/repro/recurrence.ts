@@ -12,7 +12,6 @@
  */
 
 import type { TrialOutcome } from '../../history/trial-records.ts';
-import { systemOf } from '../../trial/spec/definitions.ts';
 import { buildOriginalSpec } from '../../trial/spec/original.ts';
 import type { CompleteSpec } from '../../trial/spec/schema.ts';
 import { trialTraits } from '../../trial/spec/traits.ts';
@@ -60,9 +59,6 @@ export interface Recurrence {
 }
 
 const UNCHANGED_CODE = 'the commit is still the one that failed';
-const NO_CHECKPOINT =
-  'no run showed a checkpoint, so a crash at the start of one is not ruled out: ' +
-  'if the store has checkpoints, lower its thresholds and ask again';
 export const NO_TIME = 'the budget left too little time';
 
 /** Throws InputError if the original trial no longer suits the system. */
@@ -71,7 +67,7 @@ export async function decideRecurrence(failure: RecordedFailure, options: Recurr
   const tally = new Tally({ parent, isExcused, isConclusive: (run) => whyInconclusive(run, failure) === null });
   const reruns = await runStages(failure, { ...options, parent: tally });
   const { stages, recorded } = reruns;
-  const { cleanTries, untestedCode, mayHaveMissedCheckpoint } = await requireCrashSites(failure, reruns, {
+  const { cleanTries, untestedCode } = await requireCrashSites(failure, reruns, {
     ...options,
     parent: tally,
   });
@@ -108,7 +104,6 @@ export async function decideRecurrence(failure: RecordedFailure, options: Recurr
       certainty,
       refused && `the store refused some data, so the reruns had ${refused}`,
       failure.spec.original && 'the original trial no longer fails either',
-      mayHaveMissedCheckpoint && systemOf(failure.spec).hasCheckpoints !== false && NO_CHECKPOINT,
     ];
     return { ...details, answer: 'gone', outcome: 'pass', why: why.filter(Boolean).join('; ') };
   }
@@ -212,7 +207,6 @@ async function requireCrashSites(
   readonly cleanTries: number;
   /** Says which of the failure's code no run has reached. */
   readonly untestedCode: string | null;
-  readonly mayHaveMissedCheckpoint?: boolean;
 }> {
   if (!trialTraits(failure.spec).simulatesServers) return { cleanTries, untestedCode: null };
   const { parent: tally, signal } = options;
@@ -232,5 +226,5 @@ async function requireCrashSites(
     trials.push(...result.trials);
     return isOver() ? null : (result.trials.find(isConclusive) ?? null);
   });
-  return { cleanTries: reachingTries, untestedCode, mayHaveMissedCheckpoint: hunt.mayHaveMissedCheckpoint };
+  return { cleanTries: reachingTries, untestedCode };
 }

@@ -39,7 +39,7 @@ const MISSES_MAX = 2;
 const CRASHED_SHARE_MIN = 0.75;
 const RUNS_MAX = 100;
 const CHECKPOINT_START = 'the start of a checkpoint';
-const LATE_CRASH =
+const NO_CHECKPOINT =
   'the node may have crashed at the start of a checkpoint, and neither the reruns nor a short hunt showed one: ' +
   "lower the store's thresholds or intervals until one runs; if it has no checkpoints, say `hasCheckpoints: false` " +
   'in its system file';
@@ -82,7 +82,7 @@ export class SiteHunt {
   }
 
   /** A node that ends before the first call of a checkpoint leaves no site, so only a checkpoint rules that out. */
-  get mayHaveMissedCheckpoint(): boolean {
+  get #mayHaveMissedCheckpoint(): boolean {
     return this.#hasNodeEnded && !this.#clean.some(({ seen }) => seen && showsCheckpoint(seen));
   }
 
@@ -90,14 +90,14 @@ export class SiteHunt {
   async findUntestedCode(tries: number, run: RunCleanly): Promise<string | null> {
     const site = await this.#findUnreachableSite(tries, run);
     if (site !== null) return explainUnreachableSite(site);
-    return this.#lacksCheckpointAfterLateCrash() ? LATE_CRASH : null;
+    return this.#lacksCheckpoint() ? NO_CHECKPOINT : null;
   }
 
   /** Nothing in the runs tells a store without checkpoints from one whose threshold is out of reach. */
-  #lacksCheckpointAfterLateCrash(): boolean {
-    if (!this.#recorded.endedLate || systemOf(this.#spec).hasCheckpoints === false) return false;
+  #lacksCheckpoint(): boolean {
+    if (systemOf(this.#spec).hasCheckpoints === false) return false;
     const hasNamedOne = this.#clean.some(({ seen }) => seen && listMaintenanceSites(seen).some(namesCheckpoint));
-    return this.mayHaveMissedCheckpoint && !hasNamedOne && !this.#hasTakenOtherCheckpoint();
+    return this.#mayHaveMissedCheckpoint && !hasNamedOne && !this.#hasTakenOtherCheckpoint();
   }
 
   async #findUnreachableSite(tries: number, run: RunCleanly): Promise<string | null> {
@@ -106,7 +106,7 @@ export class SiteHunt {
     await this.#visitPassedSites(Math.max(1, Math.min(tries, VISITS_MAX)), run);
     const unvisited = this.#passedSites.find((site) => this.#countVisits(site) === 0);
     if (unvisited !== undefined) return unvisited;
-    if (this.#endedInCheckpoint && this.mayHaveMissedCheckpoint && !this.#hasTakenOtherCheckpoint())
+    if (this.#endedInCheckpoint && this.#mayHaveMissedCheckpoint && !this.#hasTakenOtherCheckpoint())
       return CHECKPOINT_START;
     // Changed code hardly ever repeats dozens of crashes in one run, so they share the tries.
     const needed = Math.max(1, Math.floor(tries / Math.max(1, this.#recorded.crashes.length)));
@@ -148,7 +148,7 @@ export class SiteHunt {
   async #visitPassedSites(needed: number, run: RunCleanly): Promise<void> {
     const countMissing = (): number =>
       this.#passedSites.reduce((sum, site) => sum + Math.max(0, needed - this.#countVisits(site)), 0) +
-      Number(this.mayHaveMissedCheckpoint);
+      Number(this.#mayHaveMissedCheckpoint);
     if (countMissing() === 0) return;
     for (const scenario of generateLongScenarios(this.#spec))
       for (let attempt = 0, missing = Infinity; countMissing() < missing; attempt++) {

@@ -150,11 +150,6 @@ const LONG_SERVER_LIVES: Lives = {
     isStripped: true,
     steps: OUT_OF_REACH,
   },
-  'an early crash is fixed in a store without checkpoints': {
-    flaw: 'server-aborts-soon',
-    isStripped: true,
-    steps: [FIND, FIX, BISECT],
-  },
   'a late crash is fixed in a store that says it has no checkpoints': {
     flaw: 'server-aborts-late',
     isStripped: true,

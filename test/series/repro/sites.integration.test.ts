@@ -179,8 +179,7 @@ describe.each([
     { routine: LOG, other: [...STATISTICS, 'create snapshot'] },
     'undecided',
   ],
-  ["a late abort, perhaps before a checkpoint's first call", 'crash', NO_CHECKPOINT, 'undecided'],
-  ['an early abort', 'crash', NO_CHECKPOINT, 'gone'],
+  ["an abort, perhaps before a checkpoint's first call", 'crash', NO_CHECKPOINT, 'undecided'],
   ['the same with a stack that names the checkpoint', 'crash', NO_CHECKPOINT, 'undecided'],
 ] as const)('without faults, %s', (name, violation, recorded, ifOutOfReach) => {
   function decideWithoutFaults(takesCheckpoint: (spec: CompleteSpec) => boolean, sites: SeenSites, isFixed: boolean) {
@@ -192,7 +191,6 @@ describe.each([
         crashes: [],
         seen: recorded as SeenSites,
         endedInCheckpoint: name.includes('stack'),
-        endedLate: name.includes('late'),
       },
     };
     const runner = createScriptedRunner((run) => {
@@ -213,7 +211,7 @@ describe.each([
   });
 
   it('says so if no run takes a checkpoint', async () => {
-    const why = expect.stringMatching(/lower the store's thresholds|no run showed a checkpoint/);
+    const why = expect.stringMatching(/lower the store's thresholds/);
     expect(await decideWithoutFaults(() => false, WHOLE, false)).toMatchObject({ answer: ifOutOfReach, why });
   });
 

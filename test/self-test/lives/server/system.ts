@@ -27,7 +27,7 @@ export default defineSystem({
   nodes: 1,
   failoverMs: 0,
   // An early crash must be confirmed as fixed even without this.
-  ...(flaw === 'server-aborts-late' && { hasCheckpoints: false }),
+  ...(flaw.startsWith('server-aborts-') && { hasCheckpoints: false }),
   command: ({ id, port }) => ['./server', port, ...args, ...(needsOwnHost ? [id] : [])],
   client({ host, port }) {
     const call = async (line: string) => JSON.parse(await text(connect(port, host).end(`${line}\n`)));
