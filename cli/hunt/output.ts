@@ -3,6 +3,7 @@
  * seed. It has a `main` part, and may have a second part on real processes after a simulated one.
  */
 
+import { type Gap, listMissing, textsOf } from '../../history/gaps/gap.ts';
 import { groupBy } from '../../history/lists.ts';
 import { stablePartsOf } from '../../history/reasons/failure-id.ts';
 import { INDEPENDENT_NODES, NO_PEER_CONNECTED } from '../../history/reasons/peers.ts';
@@ -16,7 +17,7 @@ import { pluralize, truncate } from '../../runtime/text.ts';
 import { describeFailure } from '../../series/describe-failure.ts';
 import type { FindGroup } from '../../series/finds/groups.ts';
 import { type KeptFind, NOT_REPRODUCED_MESSAGE, type ShrunkFind } from '../../series/finds/kept-find.ts';
-import { listGapsOfPasses, listHuntGaps } from '../../series/hunt/gaps.ts';
+import { listHuntGaps } from '../../series/hunt/gaps.ts';
 import { formatSeedRerun, type Hunt, listPlannedWorkloads, slowPlanOf } from '../../series/hunt/hunt.ts';
 import type { HuntTally } from '../../series/hunt/hunt-tally.ts';
 import { computeStandardCoverage } from '../../series/hunt/processes/standard/progress.ts';
@@ -137,6 +138,9 @@ function describeTotals({ effort: { trials, wallMs, virtualNs }, tally, main, on
   return `${tally.describeCount(trials)} in ${formatDuration(wallMs * 1e6)}${rate}, ${work}, ${pluralize(tally.finds.size, 'violation')}`;
 }
 
+const listGaps = (result: HuntResult, { seeds }: HuntFlags): Gap[] =>
+  listHuntGaps(result, result.tally, { time: '--time', seeds: seeds === undefined ? undefined : '--seeds' });
+
 export function formatHuntResult(result: HuntResult, flags: HuntFlags): string {
   const { tally, main, finds, next, unsimulated } = result;
   const kinds = flags.keepGoing && finds.length > 1 ? ` in ${pluralize(result.groups.length, 'group')}` : '';
@@ -145,7 +149,6 @@ export function formatHuntResult(result: HuntResult, flags: HuntFlags): string {
   const hasRunToEnd = (finds.length === 0 || flags.keepGoing) && !tally.gaveUp;
   const hasCoverage = hasRunToEnd && tally.outcomes.pass > 0;
   const sites = computeSiteCoverage(main, tally);
-  const limitNames = { time: '--time', seeds: flags.seeds === undefined ? undefined : '--seeds' };
   return formatResult(
     {
       headline: appendTestedSystem(`${outcomeOf(result).toUpperCase()}  ${totals}.`, describeTestedSystem(main.target)),
@@ -159,7 +162,7 @@ export function formatHuntResult(result: HuntResult, flags: HuntFlags): string {
         ['note', tally.peersConnected !== false && tally.independentNodes && INDEPENDENT_NODES],
         ['hint', suggestRemedy(result, flags)],
       ],
-      gaps: hasCoverage ? [...listHuntGaps(result, tally, limitNames), ...listGapsOfPasses(result, tally)] : [],
+      gaps: hasCoverage ? listGaps(result, flags) : [],
       details: [
         ...(hasRunToEnd ? explainHuntGaps(main, tally) : []),
         ...listSeedDetails(result, flags),
@@ -410,13 +413,14 @@ export function buildHuntJson(result: HuntResult, flags: HuntFlags): object {
     purposes: Object.fromEntries([...tally.purposes].map(([purpose, count]) => [publicNameOf(purpose), count])),
     vacuous: Object.fromEntries([...tally.vacuous.values()].map(({ text, trials }) => [text, trials])),
     ...findOmissions(main, tally),
+    gaps: textsOf(listGaps(result, flags)),
     classics: computeStandardCoverage(lastPart, tally),
     crashSites: computeSiteCoverage(main, tally),
     scenarios: Object.fromEntries(
       [...tally.scenarios].map(([name, { seeds, ms }]) => [name, { seeds, ms: Math.round(ms) }]),
     ),
     pairs: Object.fromEntries(tally.pairs),
-    silentNodes: tally.gaps.shared.silentNodes ?? [],
+    silentNodes: listMissing(tally.gaps.shared, 'nodes'),
     peersConnected: tally.peersConnected ?? null,
     interrupted: tally.interrupted,
     firstFind: [...tally.finds.values()][0] ?? null,

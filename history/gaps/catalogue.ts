@@ -1,77 +1,61 @@
 /**
  * Every gap that a pass can have, the most important first: what was not tested, and what to do about it.
  *
- * A gap is something that Ordeal did not try, or that the store lawfully refused. A failed read of acknowledged data, a
- * crash and a missed deadline are never gaps: they have a reason (../reasons/), and their trial does not pass.
+ * Most entries are kinds of thing that can be planned and done, such as faults or methods. They word the list of those
+ * that were not done (gap.ts). A failed read of acknowledged data, a crash and a missed deadline are never gaps: they
+ * have a reason (../reasons/), and their trial does not pass.
  */
 
-import { formatCount, joinWithAnd, pluralize } from '../../runtime/text.ts';
+import { formatCount, joinWithAnd } from '../../runtime/text.ts';
 import { ADD_NAMESPACES } from '../reasons/peers.ts';
 
 type Names = readonly string[];
 type Wording = readonly [text: string, remedy: string];
 
-const HUNT_LONGER = 'hunt with a longer --budget';
-const RAISE_BUDGET = 'raise --budget';
-const ADD_LOAD = 'raise --rate or --time';
+/** What was planned and not done. */
+export interface Missing {
+  /** All names, each with its reason if that is known. */
+  readonly list: string;
+  /** A name for an example. */
+  readonly first: string;
+}
 
 export const GAPS = {
-  // The test misses a whole part of the store.
-  'no-hunt': (isOff: boolean) =>
-    isOff ? ['no hunt ran', 'raise hunt.share above 0'] : ['no time was left for a hunt', RAISE_BUDGET],
-  'peers-unconnected': () => ['no peer connected', `if the nodes talk to each other, ${ADD_NAMESPACES}`],
-  'writes-unspread': () => ["no node saw another node's write", 'check that the nodes form one cluster'],
+  'no-hunt': () => ['no hunt ran', 'raise hunt.share above 0'],
+  links: ({ list }: Missing) => [
+    `not seen between the nodes: ${list}`,
+    `check that they form one cluster; if they find each other by themselves, ${ADD_NAMESPACES}`,
+  ],
   'no-fault': (isImported: boolean) => [
     'no fault was recorded',
-    isImported ? 'record a history under faults' : 'name some with --faults',
+    isImported ? 'record a history under faults' : 'use --faults, with a command or hooks such as kill and restart',
   ],
-  'no-fault-possible': () => ['no fault can reach this system', 'give it hooks such as kill and restart, or a command'],
-  'only-script': () => ['only the calls of a script ran', 'run a workload to test more'],
-  'one-scenario': (name: string) => [`only the scenario ${name} ran`, 'hunt without --scenario'],
-  'only-typed': () => ['operations were typed one at a time', 'use `ordeal run` for concurrent clients'],
   'exclusion-unchecked': () => [
     'exclusion was not checked, only the tokens',
     'state how long a hold lasts, with holdMs or --hold-time',
   ],
-  'no-failover': (knows: 'nothing' | 'only promise' | 'promise' | 'leader' | 'failover time') => [
+  'no-failover': (reportsLeader: boolean, isPromised: boolean) => [
     'no failover was seen',
-    {
-      nothing: 'if the store has a leader, report it in status, and test with kill or partition',
-      'only promise': 'report the leader in status, and hunt with kill among the faults',
-      promise: 'hunt with kill among the faults, which keeps the leader down until the others serve',
-      leader: 'test with kill or partition; to require a failover, set majorityServes: true',
-      'failover time': 'test with kill or partition, or raise failoverMs; to require one, set majorityServes: true',
-    }[knows],
-  ],
-  'newly-silent': (nodes: Names, date: string) => [
-    `no client was served through ${joinWithAnd(nodes)}, unlike in the nightly run of ${date}`,
-    'check that this is intended',
+    `${reportsLeader ? '' : 'if the store has a leader, report it in status, and '}test with kill or partition` +
+      (reportsLeader && !isPromised ? '; to require a failover, set majorityServes: true' : ''),
   ],
   'workload-foreign': (name: string) => [
     `the workload ${name} was left out, because the client's method does not fit it`,
     `\`ordeal run --workload ${name}\` shows why`,
   ],
-  'closing-untested': (what: string) => [what, 'make the node exit on SIGTERM, even while clients are connected'],
-  'fault-without-effect': (name: string, what: string) => [
-    what,
-    `try it alone with \`ordeal run --faults ${name}\`, or leave it out if it cannot apply`,
+  effects: ({ list }: Missing) => [
+    `faults that missed their effect: ${list}`,
+    'try each alone with `ordeal run --faults`, at a higher --rate or --time, or leave it out if it cannot apply',
   ],
-  untested: (names: Names) => [`untested: ${names.join(', ')}`, HUNT_LONGER],
-  'scenarios-missed': (names: Names, budgetSeconds: number, limits: Names) => [
-    `no time for the standard scenarios ${names.join(', ')}`,
-    `give the hunt a budget of ${budgetSeconds} s${limits.length === 0 ? '' : `, and drop ${joinWithAnd(limits)}`}`,
+  faults: ({ list }: Missing) => [
+    `untested faults: ${list}`,
+    'add them to the faults, or test longer if they are among them',
   ],
-  'faults-unused': (names: Names) => [
-    `faults that took effect in no trial: ${names.join(', ')}`,
-    'add them to a matrix, or raise --budget if it has them',
-  ],
-  'items-omitted': (what: string) => [`left out: ${what}`, RAISE_BUDGET],
-  'fault-unavailable': (name: string) => [`the platform lacks the fault ${name}`, '`ordeal doctor` says what it needs'],
-  'no-restart': () => ['no node restarted', 'add the fault kill'],
-  'no-power-loss': () => ['unsynced data was not dropped', 'add the fault power'],
-  'too-short-to-simulate': () => [
-    'the hunt was too short for the simulator, so no crash was aimed at a change of a file',
-    RAISE_BUDGET,
+  scenarios: ({ list }: Missing) => [`untested scenarios: ${list}`, 'hunt with a longer --budget'],
+  items: ({ list }: Missing) => [`left out: ${list}`, 'raise --budget'],
+  'platform-faults': ({ list }: Missing) => [
+    `faults that the platform lacks: ${list}`,
+    '`ordeal doctor` says what they need',
   ],
   'no-checkpoint': () => [
     'no checkpoint was tested, because the store only appended to its files',
@@ -81,27 +65,13 @@ export const GAPS = {
     'no aged store was crashed, because the clients failed once they had started again',
     'keep what the system file must remember in the store or in a file, and not in a variable',
   ],
-  'shapes-untried': (kinds: Names, limit: string | null) => [
-    `${joinWithAnd(kinds)} were not tested`,
-    limit === null ? HUNT_LONGER : `drop ${limit}, which leaves no room for them`,
+  workloads: ({ list, first }: Missing) => [
+    `untested workloads: ${list}`,
+    `test each by name, as with \`ordeal hunt --workload ${first}\``,
   ],
+  shapes: ({ list }: Missing) => [`untested data: ${list}`, 'hunt with a longer --budget'],
   'nothing-read': () => ['nothing was read at the end', 'give the workload final operations'],
-  'invariants-unchecked': (names: Names, areOff: boolean) => [
-    `the node's invariants (${names.map((name) => `"${name}"`).join(', ')}) were not checked`,
-    areOff ? 'turn them on' : 'use --world simulator',
-  ],
-
-  // A fault missed some of its work.
-  'peers-silent': () => [
-    'the nodes sent each other nothing, so network faults had nothing to act on',
-    'if they are independent, leave those faults out',
-  ],
-  'partition-idle': () => ['no partition dropped a message', ADD_LOAD],
-  'roles-spared': (roles: Names) => [`no fault hit ${roles.join(', ')}`, `aim one, as with --faults kill:${roles[0]}`],
-  'nodes-unconnected': (nodes: Names) => [
-    `no other node exchanged anything with ${joinWithAnd(nodes)}`,
-    'check the addresses in the command',
-  ],
+  invariants: ({ list }: Missing) => [`unchecked invariants: ${list}`, 'use --world simulator, with invariants on'],
   'bypass-unseen': (unwatched: Names | null) => [
     unwatched === null
       ? 'the platform hides whether a node bypassed a partition'
@@ -110,69 +80,41 @@ export const GAPS = {
       ? 'test on Linux'
       : 'use --network namespaces or, if the system has needsSetuid, remove that and run Ordeal as root',
   ],
-  'target-unproved': (kind: string) => [
-    `a ${kind} may have hit another node than its target: several fell silent together`,
+  targets: ({ list }: Missing) => [
+    `faults that may have hit another node than their target, as several fell silent together: ${list}`,
     'try the hook by hand',
   ],
   'files-spared': (files: string) => [`power cuts spared ${files}`, "keep all data in the node's directory"],
-  'site-missed': (site: string, hasOthers: boolean) => [
-    `no node came to the crash site "${site}"${hasOthers ? ', among others' : ''}`,
-    'hunt to find the current sites',
-  ],
-  'message-type-idle': (type: string, what: 'stopped no message' | 'met no election') => [
-    `a message-type fault for ${JSON.stringify(type)} ${what}`,
-    'check its type and its time',
-  ],
+  sites: ({ list }: Missing) => [`crash sites that no node came to: ${list}`, 'hunt to find the current sites'],
   'fault-differs': (how: string) => [`unlike in the recorded trial, ${how}`, 'run it again'],
-  'fault-idle-as-recorded': (name: string) => [
-    `the fault ${name} had no effect, as in the recorded trial`,
-    'hunt with it',
-  ],
   'variables-unrecorded': () => [
     'on processes, inherited variables are not recorded',
     'set those that the failure needs',
   ],
-
-  // Some calls were not sent, or were lawfully refused.
-  'workload-unchosen': (names: Names) => [`left out: ${names.join(', ')}`, 'hunt each with --workload'],
-  'methods-uncalled': (names: Names) => [
-    `never called: ${names.join(', ')}`,
-    'hunt longer, or name their workload with --workload',
+  methods: ({ list }: Missing) => [
+    `untested methods: ${list}`,
+    'test longer, or name a workload that calls them with --workload',
   ],
   'no-overlap': () => ['hardly any operations overlapped', 'raise --rate or --clients'],
-  'no-pair-overlapped': () => ['no two operations on one key overlapped', 'use more clients on fewer keys'],
-  'no-delete': (why: string) => [`no key was deleted (${why})`, "check the client's delete, or test longer"],
   'no-renewal': (why: string) => [`no lease was renewed, because ${why}`, 'change that to test renewals'],
   'shape-refused': (what: string) => [what, 'if that is not intended, make the store and its client take such data'],
-  'operations-skipped': (names: Names) => [
-    `the client has no method for the workload's ${names.join(', ')}`,
-    'add it if the store has one',
-  ],
-  'nodes-idle': (nodes: Names) => [
-    `no client was served through ${joinWithAnd(nodes)} while the workload ran`,
+  nodes: ({ list }: Missing) => [
+    `no client was served through ${list} while the workload ran`,
     'if not only the leader should serve, read the logs',
   ],
   'light-load': (sent: number, planned: number) => [
     `the load was light, with ${formatCount(sent)} of ${formatCount(planned)} planned operations sent`,
     'lower --rate, or add --clients',
   ],
-
-  // More could be tried elsewhere, or with more time.
-  'not-simulated': (why: string) => [`not simulated, so a failure may not reproduce: ${why}`, 'try --world simulator'],
+  worlds: ({ list, first }: Missing) => [`untested worlds: ${list}`, `try --world ${first}`],
   'own-hosts': () => [
     'the nodes did not start on one host, so each got its own',
     `for processes too, ${ADD_NAMESPACES}`,
   ],
-  'datagrams-dropped': (count: number, addresses: Names) => [
-    `datagrams to addresses outside the trial were dropped: ${count} (${addresses.join(', ')})`,
-    'if they matter, use --world processes',
-  ],
-  'threads-uninterrupted': () => ['no thread was interrupted between system calls', 'use --world processes'],
   'no-canary': () => ['no canary tested the checker', 'add `canaries: [{ bug: follower-read }]` to the configuration'],
-  'trials-shortened': () => ['trials were shortened to fit the budget', RAISE_BUDGET],
-  'faults-idle': (count: number) => [`${pluralize(count, 'fault')} showed no effect`, ADD_LOAD],
-  'states-unreached': (count: number) => [`${pluralize(count, 'rare state')} not reached`, HUNT_LONGER],
-  'seeds-stopped': (count: number) => [`${pluralize(count, 'seed')} did not end within the budget`, HUNT_LONGER],
 } satisfies { readonly [code: string]: (...data: never[]) => Wording };
 
 export type GapCode = keyof typeof GAPS;
+
+/** A kind of thing that can be planned and done. */
+export type GapKind = { [Code in GapCode]: Parameters<(typeof GAPS)[Code]> extends [Missing] ? Code : never }[GapCode];

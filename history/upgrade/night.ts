@@ -1,3 +1,4 @@
+import { expecting, findGaps } from '../gaps/gap.ts';
 import { isRecord, type Json } from '../operation.ts';
 import { computeFailureId, stablePartsOf } from '../reasons/failure-id.ts';
 import { parseReason } from './reasons.ts';
@@ -11,10 +12,18 @@ export function upgradeNight(stored: unknown): unknown {
   const isWronglyPassed = ({ id, outcome, shard }: Fields): boolean =>
     id === 'hunt' && outcome === 'pass' && failedHunts.some((failed) => failed.shard === shard);
   const items = mapRecords(run.items, (item) => ({
-    ...upgradeItem(item, run),
+    ...upgradeItem(upgradeGaps(item), run),
     ...(isWronglyPassed(item) && { outcome: 'violation' }),
   }));
   return { ...run, items };
+}
+
+/** Two kinds of gap were lists of their own. */
+function upgradeGaps({ silentNodes, uncalledMethods, ...item }: Fields): Fields {
+  const added = findGaps([expecting('nodes', textsOf(silentNodes)), expecting('methods', textsOf(uncalledMethods))]);
+  if (added.length === 0) return item;
+  const gaps = [...listOf(item.gaps), ...added.map(({ text }) => text)];
+  return { ...item, gaps, codedGaps: [...listOf(item.codedGaps), ...added] };
 }
 
 function upgradeItem(item: Fields, run: Fields): Fields {

@@ -54,7 +54,7 @@ export function buildNightlyPage(
     gone,
     closed: gone.filter(({ closedBy, fingerprint }) => closedBy === run.id && fingerprint.outcome === 'violation'),
     open: findOpenFailures(run, earlier, lookback),
-    gaps: listNightlyGaps(run, comparableRuns),
+    gaps: listNightlyGaps(run),
     recentOutcomes: [...comparableRuns, run].map(toStripCell),
     trends: computeTrends([...comparableRuns, run]),
   };

@@ -4,7 +4,7 @@
 
 import { modelTraits } from '../../checker/models/registry.ts';
 import type { Coverage } from '../../checker/verdict.ts';
-import { createGap, decodeGaps, type Gap } from '../../history/gaps/gap.ts';
+import { createGap, decodeGaps, expecting, findGaps, type Gap } from '../../history/gaps/gap.ts';
 import { INDEPENDENT_NODES, NO_PEER_CONNECTED } from '../../history/reasons/peers.ts';
 import { joinWithAnd, pluralize } from '../../runtime/text.ts';
 
@@ -51,41 +51,47 @@ export function listCoverageGaps(coverage: Coverage, nodeCount: number, model: s
     uncalledMethods = [],
     sparedRoles = [],
     unconnected = [],
-    impossible = [],
-    load: { asked = 0, ran = 0 } = {},
   } = coverage;
+  const { impossible = [], peersConnected, noDeletes, load: { asked = 0, ran = 0 } = {} } = coverage;
   // Omit gaps that don't apply to this data model. For example, restarts don't matter if its keys store nothing.
   const traits = modelTraits(model);
   const hasState = traits.holds !== 'nothing';
-  const gaps = [
-    silentNodes.length > 0 && createGap('nodes-idle', silentNodes),
-    sparedRoles.length > 0 && createGap('roles-spared', sparedRoles),
-    unconnected.length > 0 && coverage.peersConnected === true && createGap('nodes-unconnected', unconnected),
-    coverage.writesSpread === false && createGap('writes-unspread'),
-    ran < SHARE_MIN * asked && createGap('light-load', ran, asked),
-    hasState && coverage.peersConnected === false && createGap('peers-unconnected'),
-    nodeCount > 1 && findFailoverGap(coverage, traits.needsLeader),
-    skippedOperations.length > 0 && createGap('operations-skipped', skippedOperations),
-    uncalledMethods.length > 0 && createGap('methods-uncalled', uncalledMethods),
-    hasState && coverage.restarts === 0 && !impossible.includes('restart') && createGap('no-restart'),
-    hasState && !coverage.unsyncedDropped && !impossible.includes('power-loss') && createGap('no-power-loss'),
-    traits.finalReads !== 'none' && coverage.keysRead === 0 && createGap('nothing-read'),
-    coverage.noDeletes !== undefined && createGap('no-delete', coverage.noDeletes),
-    coverage.simulatedThreads === true && createGap('threads-uninterrupted'),
-  ];
-  return [
+  const planned = [
     ...decodeGaps([...(coverage.allowedGaps ?? []), ...(coverage.platformGaps ?? [])], coverage.codedGaps),
-    ...gaps.filter((gap) => gap !== false),
+    hasState && !impossible.includes('restart') && expecting('faults', [['kill', 'no node restarted']]),
+    hasState && !impossible.includes('power-loss') && expecting('faults', [['power', 'unsynced data was not dropped']]),
+    expecting(
+      'faults',
+      sparedRoles.map((role) => `kill:${role}`),
+    ),
+    hasState && peersConnected === false && expecting('links', ['a connection']),
+    peersConnected === true &&
+      expecting(
+        'links',
+        unconnected.map((node) => `a message to or from ${node}`),
+      ),
+    coverage.writesSpread === false && expecting('links', ["a read of another node's write"]),
+    expecting('nodes', silentNodes),
+    expecting('methods', uncalledMethods),
+    expecting(
+      'methods',
+      skippedOperations.map((name) => [name, 'the client lacks it']),
+    ),
+    noDeletes !== undefined && expecting('methods', [['delete', noDeletes]]),
+    coverage.simulatedThreads && expecting('worlds', [['processes', 'no thread was interrupted between system calls']]),
+    ran < SHARE_MIN * asked && createGap('light-load', ran, asked),
+    nodeCount > 1 && findFailoverGap(coverage, traits.needsLeader),
+    traits.finalReads !== 'none' && coverage.keysRead === 0 && createGap('nothing-read'),
   ];
+  return findGaps(planned, {
+    faults: [...(coverage.restarts > 0 ? ['kill'] : []), ...(coverage.unsyncedDropped ? ['power'] : [])],
+  });
 }
 
 function findFailoverGap(coverage: Coverage, needsLeader: boolean): Gap | false {
-  const { leaderChanges, failoverMs, independentNodes, majorityServes } = coverage;
-  if (failoverMs === 0 || leaderChanges) return false;
-  if (leaderChanges === null)
-    return needsLeader && !independentNodes && createGap('no-failover', majorityServes ? 'only promise' : 'nothing');
-  if (majorityServes) return createGap('no-failover', 'promise');
-  return createGap('no-failover', failoverMs === undefined ? 'leader' : 'failover time');
+  const { leaderChanges, failoverMs, independentNodes, majorityServes = false } = coverage;
+  const mayFailOver = failoverMs !== 0 && (leaderChanges !== null || (needsLeader && !independentNodes));
+  return mayFailOver && !leaderChanges && createGap('no-failover', leaderChanges !== null, majorityServes);
 }
 
 /** A caveat to show beside a violation if the nodes never talked to each other; otherwise null. */

@@ -6,10 +6,10 @@
  * and passes only if the bug is still caught.
  */
 
+import type { Gap } from '../../history/gaps/gap.ts';
 import { saveReproCount } from '../../history/store/repro-counts.ts';
 import type { ResultsDatabase } from '../../history/store/results-database.ts';
 import type { TrialOutcome } from '../../history/trial-records.ts';
-import type { SharedGaps } from '../../reports/shared-gaps.ts';
 import { pluralize } from '../../runtime/text.ts';
 import { fingerprintSoftware } from '../../trial/environment/software.ts';
 import { describeOracle } from '../../trial/verdict/oracle.ts';
@@ -31,7 +31,7 @@ export interface CheckedEntry {
   /** For a violation: the sentence without the anomaly. */
   readonly headline?: string;
   /** What the runs that passed have not covered. */
-  readonly gaps?: SharedGaps;
+  readonly gaps?: readonly Gap[];
   /** For simulated programs: what has changed since the entry was added. */
   readonly differences?: readonly EnvironmentDifference[];
   /** The stored run that went wrong, if there is one. */

@@ -1,14 +1,14 @@
-/** The gaps of a hunt as a whole. Those that all its trials share are in its tally. */
+/** The gaps of a hunt: what its plan offered, less what its passes and violations did. */
 
-import { createGap, type Gap } from '../../history/gaps/gap.ts';
-import { crashesOnly, dropsUnsynced, faultTraits, stopsCleanly } from '../../nemesis/lookup.ts';
-import { listSharedGaps } from '../../reports/shared-gaps.ts';
+import { createGap, expecting, findGaps, type Gap } from '../../history/gaps/gap.ts';
+import { faultTraits } from '../../nemesis/lookup.ts';
+import { joinWithAnd, pluralize } from '../../runtime/text.ts';
 import { takesBulkKeys } from '../../trial/shapes/shapes.ts';
 import { selfTestOf } from '../../trial/spec/choices.ts';
 import { namedSystem } from '../../trial/spec/definitions.ts';
 import { listUnavailableFaults } from '../../trial/spec/possible-faults.ts';
 import { WORKLOADS } from '../../workload/registry.ts';
-import { buildSeedSpec, type Hunt, listPlannedFaults, slowPlanOf } from './hunt.ts';
+import { buildSeedSpec, type Hunt, listPlannedFaults, listPlannedWorkloads, slowPlanOf } from './hunt.ts';
 import type { HuntTally } from './hunt-tally.ts';
 import { UNCHECKED_WORKLOAD_REASON } from './processes/plan.ts';
 import { computeStandardCoverage } from './processes/standard/progress.ts';
@@ -25,84 +25,93 @@ export interface LimitNames {
   readonly seeds?: string | undefined;
 }
 
-/** Faults that do not apply to the store, or that the user did not name, are no gaps. */
-export function listHuntGaps(parts: HuntParts, tally: HuntTally, limitNames: LimitNames): Gap[] {
-  const { main, unsimulated = tally.simulatorRefusal } = parts;
+/**
+ * Faults that do not apply to the store, or that the user did not name, are no gaps. `ofTrials` are the gaps that the
+ * hunt's trials share.
+ */
+export function listHuntGaps(
+  parts: HuntParts,
+  tally: HuntTally,
+  limitNames: LimitNames,
+  ofTrials: readonly Gap[] = tally.gaps.shared,
+): Gap[] {
+  const { main, onProcesses = main, unsimulated = tally.simulatorRefusal } = parts;
   const { untested, untestedMethods, leftOut } = findOmissions(main, tally);
-  const inFailures = new Set(
-    [...tally.finds.keys()].flatMap(({ tested, methods }) => [...tested, ...(methods?.succeeded ?? [])]),
-  );
-  const isInNoFailure = (name: string): boolean => !inFailures.has(name);
-  const scenarios = listUntestedScenarios(parts, tally);
-  const lacksScenario = (name: string): boolean => !scenarios.includes(scenarioOf(name));
-  const { idleFaults } = tally;
-  // A longer hunt would only repeat a fault that had no effect.
-  const idleNames = [...idleFaults.keys()].flatMap((name) => [name, scenarioOf(name)]);
-  const { budgetMs = null } = computeStandardCoverage(main, tally) ?? {};
-  const names = [
-    ...(budgetMs === null ? scenarios : []),
-    ...untested.filter(isInNoFailure).filter(lacksScenario),
-  ].filter((name) => !idleNames.includes(name));
-  const timeLimit = slowPlanOf(parts.onProcesses ?? main)?.timeMs ? limitNames.time : null;
-  const limits = [limitNames.seeds ?? [], timeLimit ?? []].flat();
-  const shapes = listUntriedShapes(parts, tally);
-  const methods = untestedMethods.filter(isInNoFailure);
+  const isWorkload = (name: string): boolean => listPlannedWorkloads(main).includes(name);
   const workloads = Object.keys(leftOut).filter((name) => WORKLOADS.has(name));
   const plannedOut = slowPlanOf(main)?.leftOut ?? {};
   const foreign = workloads.filter((name) => name in plannedOut && plannedOut[name] !== UNCHECKED_WORKLOAD_REASON);
-  const unchosen = workloads.filter((name) => !foreign.includes(name));
   const choosesFaults = main.target.faults === undefined;
-  const unavailable = choosesFaults ? listUnavailableFaults(buildSeedSpec(0, main)) : [];
   const unreached = listUnreachedStates(main, tally).length;
-  return [
-    tally.peersConnected === false && createGap('peers-unconnected'),
-    choosesFaults && listPlannedFaults(main).length === 0 && createGap('no-fault-possible'),
+  // A named scenario is not meant to have every fault and shape.
+  const drawable = main.scenario === undefined ? untested : [];
+  const planned = [
+    ...ofTrials,
+    tally.peersConnected === false && expecting('links', ['a connection']),
+    choosesFaults && listPlannedFaults(main).length === 0 && createGap('no-fault', false),
     ...foreign.map((name) => createGap('workload-foreign', name)),
-    ...[...idleFaults].map(([name, sentence]) =>
-      stopsCleanly(name) ? createGap('closing-untested', sentence) : createGap('fault-without-effect', name, sentence),
+    expecting('effects', tally.idleFaults),
+    expecting(
+      'faults',
+      drawable.filter((name) => !isWorkload(name)),
     ),
-    main.scenario === undefined
-      ? names.length > 0 && createGap('untested', names)
-      : createGap('one-scenario', main.scenario),
-    budgetMs !== null && createGap('scenarios-missed', scenarios, budgetMs / 1000, limits),
-    ...unavailable.map((name) => createGap('fault-unavailable', name)),
+    expecting('workloads', [...drawable.filter(isWorkload), ...workloads.filter((name) => !foreign.includes(name))]),
+    expecting('methods', untestedMethods),
+    expecting('scenarios', listUntestedScenarios(parts, tally)),
+    main.scenario === undefined && expecting('shapes', listPossibleShapes(parts, tally)),
+    choosesFaults && expecting('platform-faults', listUnavailableFaults(buildSeedSpec(0, main))),
     computeSiteCoverage(main, tally)?.onlyAppends === true && createGap('no-checkpoint'),
     tally.clientsKeepState && createGap('clients-keep-state'),
-    main.scenario === undefined && shapes.length > 0 && createGap('shapes-untried', shapes, timeLimit),
-    unchosen.length > 0 && createGap('workload-unchosen', unchosen),
-    methods.length > 0 && createGap('methods-uncalled', methods),
-    unsimulated !== undefined && createGap('not-simulated', unsimulated),
-    unreached > 0 && createGap('states-unreached', unreached),
-    tally.stopped.length > 0 && createGap('seeds-stopped', tally.stopped.length),
-  ].filter((gap) => gap !== false);
-}
-
-/** The gaps that all passes share, without the advice to add a fault that the hunt has. `listHuntGaps` names that. */
-export function listGapsOfPasses({ main, onProcesses = main }: HuntParts, tally: HuntTally): Gap[] {
-  const planned = [main, onProcesses].flatMap(listPlannedFaults);
-  const isPlanned = ({ code }: Gap): boolean =>
-    (code === 'no-power-loss' && planned.some(dropsUnsynced)) || (code === 'no-restart' && planned.some(crashesOnly));
-  return listSharedGaps({ ...tally.gaps.shared, uncalledMethods: [] }).filter((gap) => !isPlanned(gap));
+    unsimulated !== undefined && expecting('worlds', [['simulator', unsimulated]]),
+    tally.stopped.length > 0 &&
+      expecting('items', [[pluralize(tally.stopped.length, 'seed'), 'stopped by the budget']]),
+    unreached > 0 && expecting('items', [[pluralize(unreached, 'rare state'), 'not reached']]),
+  ];
+  const inFailures = [...tally.finds.keys()].flatMap(({ tested, methods }) => [
+    ...tested,
+    ...(methods?.succeeded ?? []),
+  ]);
+  // A longer hunt would only repeat a fault that had no effect.
+  const idle = [...tally.idleFaults.keys()];
+  const gaps = findGaps(planned, {
+    faults: [...inFailures, ...idle],
+    workloads: inFailures,
+    methods: inFailures,
+    scenarios: idle.map(scenarioOf),
+    shapes: tally.triedShapes,
+  });
+  const { budgetMs = null } = computeStandardCoverage(main, tally) ?? {};
+  const time = slowPlanOf(onProcesses)?.timeMs ? [limitNames.time] : [];
+  const limits = [limitNames.seeds ?? [], time].flat();
+  const dropLimits = limits.length === 0 ? '' : `, and drop ${joinWithAnd(limits)}`;
+  const remedies: { readonly [code: string]: string | false } = {
+    scenarios:
+      main.scenario === undefined
+        ? budgetMs !== null && `give the hunt a budget of ${budgetMs / 1000} s${dropLimits}`
+        : 'hunt without --scenario',
+    shapes: time.length > 0 && `drop ${limitNames.time}, which leaves no room for them`,
+  };
+  return gaps.map((gap) => ({ ...gap, remedy: remedies[gap.code] || gap.remedy }));
 }
 
 /** The scenario "power cut" stands for the fault "power". */
 const scenarioOf = (fault: string): string => faultTraits(fault).words?.noun ?? '';
 
 /** Only hunts on processes and of simulated servers draw shapes. Maelstrom's protocol has none. */
-function listUntriedShapes({ main, onProcesses = main }: HuntParts, tally: HuntTally): string[] {
+function listPossibleShapes({ main, onProcesses = main }: HuntParts, tally: HuntTally): string[] {
   const plan = slowPlanOf(main) ?? (tally.onProcesses > 0 ? slowPlanOf(onProcesses) : null);
   const { target } = main;
   if (plan === null || tally.hasRefusedShapes || namedSystem(target).runsPrograms) return [];
   const workloads = listShapedWorkloads('lengths', target, { ...plan, timeMs: null });
-  const possible = [
+  return [
     ...(workloads.length > 0 ? ['long keys', 'long values'] : []),
     ...(workloads.some((workload) => takesBulkKeys({ ...target, workload })) ? ['bulk keys'] : []),
   ];
-  return possible.filter((name) => !tally.triedShapes.has(name));
 }
 
 /** The simulator has scenarios like the standard ones, except for full speed. */
 function listUntestedScenarios({ main, onProcesses = main }: HuntParts, tally: HuntTally): string[] {
+  if (main.scenario !== undefined) return [`all but ${main.scenario}`];
   const { missed = [], inconclusive = [] } = computeStandardCoverage(onProcesses, tally) ?? {};
   const hasSimulated = tally.counted > tally.onProcesses;
   return [...missed, ...inconclusive].filter((name) => !hasSimulated || name === 'full speed');

@@ -76,8 +76,8 @@ export class HuntTally extends Tally {
   /** The simulated seeds that were vacuous because too little succeeded. */
   #unservedSeeds = 0;
   #hasTestedFault = false;
-  /** For each fault that was injected in vain, the first sentence that says so. */
-  readonly #idleSentences = new Map<string, string>();
+  /** For each fault that was injected in vain, what happened the first time, if that is known. */
+  readonly #idleReasons = new Map<string, string>();
 
   get branches(): number {
     return Object.values(this.branchOutcomes).reduce((sum, count) => sum + count);
@@ -147,10 +147,10 @@ export class HuntTally extends Tally {
 
   #addReasons(trial: TrialSummary): void {
     const { outcome, reasons } = trial;
-    for (const { code, data, text } of reasons) {
+    for (const { code, data } of reasons) {
       const name = String(data.name);
-      if (code === 'fault-without-effect' && !this.#idleSentences.has(name))
-        this.#idleSentences.set(name, text.slice(0, SENTENCE_CHARS_MAX));
+      if (code === 'fault-without-effect' && !this.#idleReasons.has(name))
+        this.#idleReasons.set(name, String(data.why).replace(/^\W+/, '').slice(0, SENTENCE_CHARS_MAX));
     }
     if (outcome === 'vacuous' || isAlsoVacuous(trial)) {
       const isSimulatedSeed = traitsOf(trial).isDeterministic && purposeOf(trial) === 'seed';
@@ -167,7 +167,7 @@ export class HuntTally extends Tally {
 
   /** The faults that were injected, and took effect in no trial at all, each with what happened in one trial. */
   get idleFaults(): Map<string, string> {
-    return new Map([...this.#idleSentences].filter(([name]) => !this.effective.has(name)));
+    return new Map([...this.#idleReasons].filter(([name]) => !this.effective.has(name)));
   }
 
   get lacksFault(): boolean {

@@ -3,10 +3,8 @@
  * offers or the user asked for. The hunt prints these with its result, so that a pass claims no more than it showed.
  */
 
-import { textsOf } from '../../history/gaps/gap.ts';
 import { groupBy } from '../../history/lists.ts';
-import { crashesOnly, dropsUnsynced, freezesNodes, stopsCleanly } from '../../nemesis/lookup.ts';
-import { listSharedGaps } from '../../reports/shared-gaps.ts';
+import { crashesOnly, dropsUnsynced, freezesNodes } from '../../nemesis/lookup.ts';
 import { escapeToOneLine } from '../../runtime/escape-invisible.ts';
 import type { TrialSystem } from '../../systems/running-system.ts';
 import { namedSystem, systemOf } from '../../trial/spec/definitions.ts';
@@ -27,7 +25,6 @@ export interface Omissions {
   /** Those that no seed can choose, each with the reason. */
   readonly leftOut: { readonly [name: string]: string };
   readonly untestedMethods: readonly string[];
-  readonly gaps: readonly string[];
 }
 
 export function findOmissions(hunt: Hunt, tally: HuntTally): Omissions {
@@ -47,18 +44,8 @@ export function findOmissions(hunt: Hunt, tally: HuntTally): Omissions {
   return {
     untested: findUntested(hunt, tally),
     leftOut: Object.fromEntries(reasons.filter(([name]) => !hasHappened(name))),
-    untestedMethods: tally.gaps.untestedMethods.filter((name) => offered.has(name)),
-    gaps: [
-      ...(tally.simulatorRefusal === undefined ? [] : [`the hunt left the simulator early: ${tally.simulatorRefusal}`]),
-      ...explainUntestedStops(tally),
-      ...textsOf(listSharedGaps({ ...tally.gaps.shared, uncalledMethods: [] })),
-    ],
+    untestedMethods: [...tally.gaps.offered.intersection(offered).difference(tally.gaps.succeeded)],
   };
-}
-
-/** A store that never closes may still pass. A longer hunt would not help, so the pass says what happened. */
-function explainUntestedStops({ idleFaults }: HuntTally): string[] {
-  return [...idleFaults].flatMap(([name, sentence]) => (stopsCleanly(name) ? sentence : []));
 }
 
 type LeftOutEntry = readonly [name: string, why: string];
@@ -93,24 +80,6 @@ function withRoles(faults: readonly string[], system: TrialSystem): string[] {
 export function describeLeftOut(leftOut: Omissions['leftOut']): string[] {
   const groups = groupBy(Object.keys(leftOut), (name) => leftOut[name]);
   return [...groups].map(([why, names]) => escapeToOneLine(`left out ${names.join(', ')}: ${why}`));
-}
-
-/**
- * One sentence for each kind of omission. The faults and workloads that make a hunt vacuous are left to the caller,
- * which reports them with the outcome.
- */
-export function describeOmissions(hunt: Hunt, tally: HuntTally): string[] {
-  const { untested, untestedMethods, leftOut, gaps } = findOmissions(hunt, tally);
-  const isReportedElsewhere = (name: string) =>
-    tally.outcome === 'vacuous' && tally.outcomes.pass > 0 && tally.untested.includes(name);
-  const names = untested.filter((name) => !isReportedElsewhere(name)).join(', ');
-  const advice = tally.outcomes.pass > 0 ? '; a longer hunt may reach them' : '';
-  const sentences = [
-    names !== '' && `untested ${names}: in no trial that passed${advice}`,
-    untestedMethods.length > 0 && `untested client methods: ${untestedMethods.join(', ')}`,
-    gaps.length > 0 && `gaps: ${gaps.join('; ')}`,
-  ];
-  return [...sentences.filter((sentence) => sentence !== false).map(escapeToOneLine), ...describeLeftOut(leftOut)];
 }
 
 /** The end of the progress line of a hunt with few seeds. */

@@ -12,7 +12,6 @@ import {
 import type { ResultsDatabase } from '../../history/store/results-database.ts';
 import type { TrialOutcome } from '../../history/trial-records.ts';
 import { messageOf } from '../../reports/nightly/failure-text.ts';
-import type { SharedGaps } from '../../reports/shared-gaps.ts';
 import { maskData } from '../../runtime/secrets/mask.ts';
 import type { WithDefinitions } from '../../trial/spec/definitions.ts';
 import { formatRunCommand } from '../../trial/spec/fields.ts';
@@ -59,20 +58,21 @@ export interface ItemContext extends ItemOptions, WithDefinitions {
 
 /** An item's result. A hunt also returns an extra result for each failure, with its own `id`. */
 export interface ItemResult
-  extends SharedGaps,
-    Pick<
-      NightlyItem,
-      | 'finding'
-      | 'omissions'
-      | 'symptoms'
-      | 'isExpected'
-      | 'tested'
-      | 'idleFaults'
-      | 'faultsBeforeFailure'
-      | 'log'
-      | 'nodeFiles'
-      | 'original'
-    > {
+  extends Pick<
+    NightlyItem,
+    | 'finding'
+    | 'gaps'
+    | 'omissions'
+    | 'codedGaps'
+    | 'symptoms'
+    | 'isExpected'
+    | 'tested'
+    | 'idleFaults'
+    | 'faultsBeforeFailure'
+    | 'log'
+    | 'nodeFiles'
+    | 'original'
+  > {
   readonly id: string;
   readonly title: string;
   readonly outcome: TrialOutcome;

@@ -4,8 +4,8 @@
  * simulated date, so shards and queue workers each compute the same plan, and compare its hash.
  */
 
-import { createGap } from '../../history/gaps/gap.ts';
 import { NIGHTLY_ITEMS_MAX, type NightlyItem, NOTHING_MEASURED } from '../../history/store/nightly-run.ts';
+import { SHORTENED_TRIALS } from '../../reports/nightly/gaps.ts';
 import { DEFAULT_SYSTEM } from '../../systems/registry.ts';
 import { InputError } from '../../trial/input-error.ts';
 import type { Config } from '../../trial/project/config.ts';
@@ -160,7 +160,7 @@ export function createPendingItem(item: PlanItem, shard: Shard | null): NightlyI
     system: item.system,
     ...(item.system === 'maelstrom' && { node: String(itemTargetOf(item).options?.node) }),
     ...(item.kind === 'trial' && { cell: item.cell }),
-    ...(item.kind === 'trial' && item.isShortened && { omissions: [createGap('trials-shortened').text] }),
+    ...(item.kind === 'trial' && item.isShortened && { omissions: [SHORTENED_TRIALS.text] }),
     check: item.check,
     title: item.title,
     shard: shard?.index ?? null,

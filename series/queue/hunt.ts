@@ -123,16 +123,12 @@ const summarySchema = z.object({
   writes: countSchema.optional(),
   clientsKeepState: z.boolean().optional(),
   pairs: z.array(nameSchema).optional(),
-  gaps: z
-    .object({ uncovered: z.array(z.string()), allowed: z.array(z.string()), coded: codedGapsSchema.optional() })
-    .optional(),
+  gaps: codedGapsSchema.optional(),
   methods: z.object({ offered: z.array(nameSchema), succeeded: z.array(nameSchema) }).optional(),
   worlds: worldsSchema.optional(),
   overloaded: z.boolean().optional(),
   independentNodes: z.boolean().optional(),
   peersConnected: z.boolean().optional(),
-  silentNodes: z.array(nameSchema).optional(),
-  uncalledMethods: z.array(nameSchema).optional(),
   purpose: z.enum(['seed', 'confirmation']).exactOptional(),
   triedShapes: z.array(nameSchema).optional(),
   refusedShapes: z.string().optional(),

@@ -21,7 +21,7 @@ interface Step {
 
 const STEPS: readonly Step[] = [
   { exitCode: 0, says: /ordeal\.yaml tests \.\/system\.mjs/ },
-  { exitCode: 0, says: /PASS .* 1 fault that took effect.*gaps .*No node restarted/s, sparing: '--rate 100' },
+  { exitCode: 0, says: /PASS .* 1 fault that took effect.*gaps .*no node restarted/s, sparing: '--rate 100' },
   {
     exitCode: 1,
     says: /VIOLATION .*seed \d+: .* found nothing.*report +ordeal-data\/reports\//s,

@@ -117,7 +117,7 @@ describe.skipIf(lacks('linux'))('where processes cannot be paused', () => {
     const { all } = ordealOn('win32', 'run --nodes 3 --time 1200ms --rate 50 --seed 1 --verbose'.split(' '));
     expect(all).toMatch(/partition, kill, clock \(left out: pause\);.*\n {2}left out: pause is not possible here/);
     const { verdict } = JSON.parse((await ordealInProcess(folder, 'show', 'latest', '--json')).out);
-    expect(verdict.coverage.platformGaps).toContain('the platform lacks the fault pause');
+    expect(verdict.coverage.platformGaps.join()).toMatch(/faults that the platform lacks: .*pause/);
     expect(verdict.statistics.ok).toBeGreaterThan(0);
   });
 

@@ -347,7 +347,7 @@ export const PROPERTIES = {
 
 /** A pass may leave open which node a hook hit, but only if it says so. */
 function claimedNodes(fault: FaultRecord, run: Run): readonly string[] {
-  const isAdmitted = !passed(run) || listsGap(run, `a ${fault.kind} may have hit another node`);
+  const isAdmitted = !passed(run) || listsGap(run, 'may have hit another node');
   const others = (fault.evidence.mayHaveHit ?? []) as string[];
   return isAdmitted ? [...fault.targets, ...others] : fault.targets;
 }

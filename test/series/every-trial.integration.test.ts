@@ -18,8 +18,8 @@ it('a hunt keeps a violation that only its planning saw', async () => {
 it('a hunt names its system, and the workloads and client methods that it did not test', async () => {
   const { out } = await ordealInProcess(lapsingProject('none'), ...HUNT, '--workload', 'register', '--verbose');
   expect(out).toMatch(/^.* Tested: \.\/store\.mjs\.\n/);
-  expect(out).toMatch(/Never called: .*inc, submit\./);
-  expect(out).toContain('Left out: counter, jobs');
+  expect(out).toMatch(/Untested methods: .*inc, submit\./);
+  expect(out).toContain('Untested workloads: counter, jobs');
 });
 
 it('a repro of a spec fails if only its baseline does', async () => {

@@ -70,7 +70,7 @@ it('takes a method as tested only if it succeeded in a pass', () => {
       methods: { offered, succeeded: offered.slice(at, at + 1) },
     })),
   );
-  expect(gaps.untestedMethods).toEqual(['write', 'cas']);
+  expect([...gaps.offered.difference(gaps.succeeded)]).toEqual(['write', 'cas']);
 });
 
 const few = buildSummary('vacuous', {

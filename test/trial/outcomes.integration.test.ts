@@ -110,10 +110,10 @@ describe('on the command line', () => {
   it('a pass with a fixed schedule says what it covered, and its page names the version and the settings', async () => {
     writeFileSync(path.join(folder, 'spec.json'), JSON.stringify({ ...USUAL, nodes: undefined }));
     const { out } = await run('--spec', 'spec.json', '--set', 'store=404', '--verbose');
-    expect(out).toMatch(/gaps {4}Unsynced data was not dropped.*Never called: add\..*the workload's cas\./s);
+    expect(out).toMatch(/gaps {4}Untested faults: power.*Untested methods: add, cas \(the client lacks it\)\./s);
     expect(out).toMatch(/\n {2}covered 1 restart, .* keys read at the end\n/);
     const page = readFileSync(path.resolve(folder, /report {2}(.*)/.exec(out)?.[1] ?? ''), 'utf8');
-    for (const text of ['1.2.3 on n1', 'store=404', 'Unsynced data was not dropped']) expect(page).toContain(text);
+    for (const text of ['1.2.3 on n1', 'store=404', 'unsynced data was not dropped']) expect(page).toContain(text);
   });
 
   it('a violation is told while the trial runs, and --fail-fast ends it there', async () => {

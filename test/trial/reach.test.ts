@@ -66,7 +66,7 @@ it('a vacuous trial first names the nodes that never answered', async () => {
 
 it('nodes that never replicate keep a weak promise, and the gaps say so', async () => {
   expect(await gapsOf('islands', { expect: 'read-your-writes', keys: 1, recoveryMs: 100 })).toMatch(
-    /^pass: no node saw another node's write/,
+    /^pass: not seen between the nodes: a read of another node's write/,
   );
 });
 
@@ -77,5 +77,5 @@ it('operations that were sent and failed are no gap', () => {
 });
 
 it('echo has no leader, state or final read to miss', async () => {
-  expect(await gapsOf('none', { workload: 'echo' })).toBe('pass: never called: read, write');
+  expect(await gapsOf('none', { workload: 'echo' })).toBe('pass: untested methods: read, write');
 });

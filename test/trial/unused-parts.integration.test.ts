@@ -44,7 +44,7 @@ it('a pass names the operations without a method, and the methods without an ope
   const { outcome, coverage, model } = await verdictOf(['read', 'write', 'cas']);
   expect(outcome).toBe('pass');
   expect(coverage && listCoverageGaps(coverage, 1, model).map(({ text }) => text)).toEqual(
-    expect.arrayContaining(["the client has no method for the workload's cas", 'never called: compareAndSet']),
+    expect.arrayContaining(['untested methods: compareAndSet, cas (the client lacks it)']),
   );
 });
 

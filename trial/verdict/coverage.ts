@@ -3,7 +3,7 @@
 import { modelTraits } from '../../checker/models/registry.ts';
 import type { Coverage } from '../../checker/verdict.ts';
 import { isDelete } from '../../history/declarations/questions.ts';
-import { createGap, type Gap, textsOf } from '../../history/gaps/gap.ts';
+import { createGap, expecting, findGaps, type Gap, textsOf } from '../../history/gaps/gap.ts';
 import type { Operation } from '../../history/operation.ts';
 import { collectFunctionNames } from '../../history/operation-names.ts';
 import { type FaultRecord, groupOfEvent, type NodeEvent } from '../../history/trial-records.ts';
@@ -174,10 +174,10 @@ export class CoverageCounter {
 function listPlatformGaps(spec: CompleteSpec, effective: readonly FaultRecord[], unwatched: readonly NodeId[]): Gap[] {
   if (traitsOf(spec).isSelfContained) return [];
   const mayBypass = systemOf(spec).runsServers && effective.some(isBetweenNodes) && unwatched.length > 0;
-  return [
-    ...[...chooseDefaultFaults(spec).unavailableHere.keys()].map((name) => createGap('fault-unavailable', name)),
+  return findGaps([
+    expecting('platform-faults', chooseDefaultFaults(spec).unavailableHere.keys()),
     ...(mayBypass ? [createGap('bypass-unseen', whyNoSocketOwners() === null ? unwatched : null)] : []),
-  ];
+  ]);
 }
 
 function listImpossibleEffects(spec: CompleteSpec, doesKillLoseUnsynced: boolean): NonNullable<Coverage['impossible']> {

@@ -6,13 +6,14 @@
 import { modelTraits } from '../../checker/models/registry.ts';
 import type { Coverage } from '../../checker/verdict.ts';
 import { qualifyFaultKind } from '../../history/fault-names.ts';
-import { createGap, type Gap, textsOf } from '../../history/gaps/gap.ts';
+import { createGap, expecting, findGaps, type Gap, type Planned, textsOf } from '../../history/gaps/gap.ts';
 import type { Operation } from '../../history/operation.ts';
 import { because, type Reason } from '../../history/reasons/reason.ts';
 import type { FaultParams, FaultRecord } from '../../history/trial-records.ts';
 import { crashPointOf, reachedSiteOf } from '../../nemesis/crash-point.ts';
 import { blocksLinks, crashesNodes, delaysMessages, filtersMessages, losesMessages } from '../../nemesis/lookup.ts';
 import { paramsOf } from '../../nemesis/scheduling/params.ts';
+import { pluralize } from '../../runtime/text.ts';
 import { CLIENTS } from '../../world/roles.ts';
 import type { DriveResult } from '../phases/driver.ts';
 import { modelOf, systemOf, workloadOf } from '../spec/definitions.ts';
@@ -49,10 +50,15 @@ export function classifyGaps(
     return hasSurvivingWrites(operations, spec.writeOnceKeys ? marked : marked.filter(crashesNodes));
   };
   const vacuous = findNodesOutsideCluster(spec, coverage);
-  const allowed = spec.byHand ? [createGap('only-typed')] : [];
+  const allowed: Gap[] = [];
+  if (spec.byHand || spec.script !== undefined)
+    allowed.push(
+      expecting('workloads', [
+        [spec.workload, spec.byHand ? 'operations were typed one at a time' : 'only the calls of a script ran'],
+      ]),
+    );
   if (lacksHoldTime(spec)) allowed.push(createGap('exclusion-unchecked'));
   if (drive?.renewalObstacle) allowed.push(createGap('no-renewal', drive.renewalObstacle));
-  if (spec.script !== undefined) allowed.push(createGap('only-script'));
   if (spec.script !== undefined && !coverage?.load?.ok) vacuous.push(because('script-unanswered'));
   for (const reason of untested) {
     if (spec.script !== undefined && LOW_LOAD_REASONS.includes(reason.code)) continue;
@@ -62,25 +68,29 @@ export function classifyGaps(
     const ineffectiveFault = faultName.includes(':') ? '' : faultName;
     const lacksDelete = reason.code === 'kind-never-succeeded' && reason.data.name === 'delete';
     if (isSequential && !modelTraits(modelOf(spec)).needsOverlap) continue;
-    if (isSilent && disturbsLinks(ineffectiveFault)) allowed.push(createGap('peers-silent'));
-    else if (allowsGaps && blocksLinks(ineffectiveFault)) allowed.push(createGap('partition-idle'));
+    if (isSilent && disturbsLinks(ineffectiveFault))
+      allowed.push(expecting('effects', [[faultName, 'the nodes sent each other nothing']]));
+    else if (allowsGaps && blocksLinks(ineffectiveFault))
+      allowed.push(expecting('effects', [[faultName, 'it dropped no message']]));
     else if (isSequential && (allowsGaps || hasTestedDurability())) allowed.push(createGap('no-overlap'));
-    else if (lacksDelete && mayLackDelete) allowed.push(createGap('no-delete', 'too few operations'));
+    else if (lacksDelete && mayLackDelete) allowed.push(expecting('methods', [['delete', 'too few operations']]));
     else vacuous.push(reason);
   }
-  return {
-    vacuous,
-    allowed: [
-      ...allowed,
-      ...describeUnprovedTargets(faults),
-      ...describeMissedMessageTypes(spec, faults),
-      ...describeMissedSites(spec, faults),
-      ...describeUncleanStops(faults),
-      ...describeSparedFiles(faults),
-      ...describeUncheckedInvariants(spec),
-      ...describeDroppedDatagrams(coverage),
-    ],
-  };
+  const unproved = faults.filter(({ evidence }) => evidence.mayHaveHit !== undefined).map(({ kind }) => kind);
+  const { toOutside = 0, outsideAddresses = [] } = coverage?.datagrams ?? {};
+  const dropped = `the simulator dropped ${pluralize(toOutside, 'datagram')} to ${outsideAddresses.join(', ')}`;
+  const invariants = systemOf(spec).invariants ?? [];
+  const planned = [
+    ...allowed,
+    expecting('targets', unproved),
+    expecting('effects', [...listIdleMessageTypes(spec, faults), ...listUncleanStops(faults)]),
+    expecting('sites', listMissedSites(spec, faults)),
+    ...describeSparedFiles(faults),
+    expecting('invariants', invariants),
+    toOutside > 0 && expecting('worlds', [['processes', dropped]]),
+  ];
+  const checksInvariants = trialTraits(spec).showsNodeState && spec.check.invariants;
+  return { vacuous, allowed: findGaps(planned, { invariants: checksInvariants ? invariants : [] }) };
 }
 
 /** Adds the gaps that a pass must mention, as sentences and with their codes. */
@@ -93,23 +103,20 @@ export function addAllowedGaps(coverage: Coverage, gaps: readonly Gap[]): Covera
 
 const disturbsLinks = (name: string): boolean => blocksLinks(name) || delaysMessages(name) || losesMessages(name);
 
-/** The sites that the spec names, and at which no fault struck. A hunt (`crashCounts`) sums them up itself. */
-function describeMissedSites({ schedule, crashCounts }: CompleteSpec, faults: readonly FaultRecord[]): Gap[] {
+/** The first site of each fault that struck at none of its sites. A hunt (`crashCounts`) sums them up itself. */
+function listMissedSites({ schedule, crashCounts }: CompleteSpec, faults: readonly FaultRecord[]): string[] {
   const reached = new Set(faults.map(reachedSiteOf));
-  const [first, second] = new Set(
-    schedule.flatMap((fault) => {
-      const { sites = [] } = crashPointOf(fault) ?? {};
-      return sites.some((site) => reached.has(site)) ? [] : sites;
-    }),
-  );
-  return first && !crashCounts ? [createGap('site-missed', first, second !== undefined)] : [];
+  const wanted = crashCounts ? [] : schedule.map((fault) => crashPointOf(fault)?.sites ?? []);
+  return wanted.flatMap((sites) => (sites.some((site) => reached.has(site)) ? [] : sites.slice(0, 1)));
 }
 
-/** The first node that was killed because it did not close in time. */
-function describeUncleanStops(faults: readonly FaultRecord[]): Gap[] {
-  const late = faults.flatMap(({ evidence }) => evidence.closings ?? []).find(({ outcome }) => outcome === 'late');
-  return late ? [createGap('closing-untested', `a stop was not clean: ${late.node} ${late.note}`)] : [];
-}
+/** A clean stop of a node that had to be killed, because it did not close in time. */
+const listUncleanStops = (faults: readonly FaultRecord[]): Planned[] =>
+  faults.flatMap(({ kind, evidence: { closings = [] } }) =>
+    closings
+      .filter(({ outcome }) => outcome === 'late')
+      .map(({ node, note }): Planned => [`${kind} of ${node}`, `it ${note}`]),
+  );
 
 /** A node that the system's hard-coded member list omits must have answered, to show that it joined the cluster. */
 function findNodesOutsideCluster(spec: CompleteSpec, coverage: Coverage | undefined): Reason[] {
@@ -137,42 +144,19 @@ export function markBypassedFaults(
   return faults.map((fault) => (isBetweenNodes(fault) ? { ...fault, tookEffect: false } : fault));
 }
 
-/** Describes the faults whose user-defined hook stopped some node, though not provably the intended one. */
-function describeUnprovedTargets(faults: readonly FaultRecord[]): Gap[] {
-  const kinds = new Set(faults.filter((fault) => fault.evidence.mayHaveHit !== undefined).map(({ kind }) => kind));
-  return [...kinds].map((kind) => createGap('target-unproved', kind));
-}
-
 /** Covers only faults whose spec names the type. Those that a seed draws often miss, and nobody relies on one. */
-function describeMissedMessageTypes({ schedule }: CompleteSpec, faults: readonly FaultRecord[]): Gap[] {
+function listIdleMessageTypes({ schedule }: CompleteSpec, faults: readonly FaultRecord[]): Planned[] {
   const planned = schedule.filter(filtersMessages).map(paramsOf);
   const types = new Set(planned.flatMap((params) => params.type ?? []));
-  return [...types].flatMap((type) => {
+  return [...types].flatMap((type): Planned[] => {
     const hasType = (params: FaultParams): boolean => params.type === type;
     const countWithoutElection = (all: readonly FaultParams[]): number =>
       all.filter((params) => hasType(params) && !params.afterElection).length;
     const records = faults.filter((fault) => filtersMessages(fault) && hasType(fault.params));
     // A fault that met no election is recorded as if it had not waited for one.
     const recorded = records.map(({ params }) => params);
-    return [
-      ...(records.some(({ tookEffect }) => !tookEffect)
-        ? [createGap('message-type-idle', type, 'stopped no message')]
-        : []),
-      ...(countWithoutElection(recorded) > countWithoutElection(planned)
-        ? [createGap('message-type-idle', type, 'met no election')]
-        : []),
-    ];
+    const name = `message-type for ${JSON.stringify(type)}`;
+    if (countWithoutElection(recorded) > countWithoutElection(planned)) return [[name, 'it met no election']];
+    return records.some(({ tookEffect }) => !tookEffect) ? [[name, 'it stopped no message']] : [];
   });
-}
-
-function describeDroppedDatagrams(coverage: Coverage | undefined): Gap[] {
-  const { toOutside = 0, outsideAddresses = [] } = coverage?.datagrams ?? {};
-  return toOutside === 0 ? [] : [createGap('datagrams-dropped', toOutside, outsideAddresses)];
-}
-
-function describeUncheckedInvariants(spec: CompleteSpec): Gap[] {
-  const names = systemOf(spec).invariants ?? [];
-  const { showsNodeState } = trialTraits(spec);
-  const wereChecked = showsNodeState && spec.check.invariants;
-  return names.length === 0 || wereChecked ? [] : [createGap('invariants-unchecked', names, showsNodeState)];
 }

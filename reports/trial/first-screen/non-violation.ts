@@ -5,7 +5,7 @@
 
 import { formatLevel } from '../../../checker/explain/describe-isolation.ts';
 import { showsNoEffect } from '../../../diagnosis/faults/nearby.ts';
-import { createGap } from '../../../history/gaps/gap.ts';
+import { createGap, expecting, findGaps } from '../../../history/gaps/gap.ts';
 import { hasReason } from '../../../history/reasons/reason.ts';
 import { formatCount, formatPercent, pluralize, truncate } from '../../../runtime/text.ts';
 import { type Content, html } from '../../escape.ts';
@@ -88,16 +88,19 @@ function renderPass(data: TrialData): Content {
 /** Everything that qualifies a pass. An imported history has notes on what was not judged, and no faults to add. */
 export function renderGaps(data: TrialData): Content {
   const { statistics, coverage, model, reasons } = data.verdict;
-  const ineffectiveCount = data.faults.filter(showsNoEffect).length;
   const isImported = isImportedHistory(data.trial);
+  const effective = data.faults.filter(({ tookEffect }) => tookEffect).map(({ kind }) => kind);
   const gaps = [
     ...(coverage === undefined ? [] : listCoverageGaps(coverage, data.trial.nodes.length, model)),
-    statistics.overlappingPairs === 0 && createGap('no-pair-overlapped'),
+    statistics.overlappingPairs === 0 && createGap('no-overlap'),
     data.faults.length === 0 && createGap('no-fault', isImported),
-    ineffectiveCount > 0 && createGap('faults-idle', ineffectiveCount),
+    expecting(
+      'effects',
+      data.faults.filter(showsNoEffect).map(({ kind }) => kind),
+    ),
   ];
   const notes = isImported && reasons.length > 0 ? html`<b>Note:</b> ${reasons.join('; ')}.` : null;
-  return [renderParagraph(notes, 'meaning'), renderRankedGaps(gaps.filter((gap) => gap !== false))];
+  return [renderParagraph(notes, 'meaning'), renderRankedGaps(findGaps(gaps, { effects: effective }))];
 }
 
 function renderUnknown(data: TrialData): Content {

@@ -16,9 +16,6 @@ export interface SiteCoverage {
   readonly sites: CrashCounts;
 }
 
-export const ONLY_APPENDS_WARNING =
-  'while it served, the store only appended to its files, so no checkpoint was tested: hunt longer, lower its thresholds, or make `admin.compact` start one';
-
 /** Null unless the hunt crashes simulated servers. */
 export function computeSiteCoverage(hunt: Hunt, { crashCounts: sites }: HuntTally): SiteCoverage | null {
   if (hunt.kind !== 'servers' || !hunt.plan.faults.some(crashesAbruptly) || sites === undefined) return null;

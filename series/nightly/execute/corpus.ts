@@ -4,6 +4,7 @@
  * reruns it, and `fingerprint` identifies its failure across runs.
  */
 
+import { encodeGaps } from '../../../history/gaps/gap.ts';
 import { because } from '../../../history/reasons/reason.ts';
 import { type CheckedEntry, checkEntry } from '../../corpus/check-entry.ts';
 import { fingerprintOfReason } from '../../identity/fingerprint.ts';
@@ -29,5 +30,10 @@ export async function runCorpusItem(item: CorpusItem, context: ItemContext): Pro
   const reason = because('corpus-regressed', { name: regression.name, problem: sentence });
   const fingerprint =
     outcome === 'pass' || context.signal.aborted ? null : fingerprintOfReason(outcome, reason, item.system);
-  return { ...buildBareResult(item, outcome, sentence), ...gaps, fingerprint, again: 'npx ordeal corpus run' };
+  return {
+    ...buildBareResult(item, outcome, sentence),
+    ...(gaps && encodeGaps(gaps)),
+    fingerprint,
+    again: 'npx ordeal corpus run',
+  };
 }

@@ -3,12 +3,13 @@
  * new failures; those known from earlier runs do not count.
  */
 
-import { createGap, textsOf } from '../../../history/gaps/gap.ts';
+import { expecting, textsOf } from '../../../history/gaps/gap.ts';
 import { NO_PEER_CONNECTED } from '../../../history/reasons/peers.ts';
 import { because } from '../../../history/reasons/reason.ts';
 import { NOTHING_MEASURED } from '../../../history/store/nightly-run.ts';
 import { formatDuration } from '../../../reports/times.ts';
 import { abortAfter } from '../../../runtime/abort-after.ts';
+import { escapeToOneLine } from '../../../runtime/escape-invisible.ts';
 import { pluralize } from '../../../runtime/text.ts';
 import { isAlsoVacuous } from '../../../trial/verdict/sanitizer-reports.ts';
 import { traitsOf } from '../../../world/traits.ts';
@@ -17,15 +18,9 @@ import { runHunt } from '../../hunt/driver.ts';
 import { listHuntGaps } from '../../hunt/gaps.ts';
 import { formatHuntCommand, slowPlanOf } from '../../hunt/hunt.ts';
 import { HuntTally } from '../../hunt/hunt-tally.ts';
-import { describeStandardCoverage } from '../../hunt/processes/standard/progress.ts';
 import { createLocalExecutor } from '../../hunt/seed-executor.ts';
-import {
-  computeSiteCoverage,
-  describeAgeing,
-  describeSiteCoverage,
-  ONLY_APPENDS_WARNING,
-} from '../../hunt/servers/site-coverage.ts';
-import { describeOmissions, describeUntested } from '../../hunt/untested.ts';
+import { computeSiteCoverage, describeAgeing, describeSiteCoverage } from '../../hunt/servers/site-coverage.ts';
+import { describeLeftOut, describeUntested, findOmissions } from '../../hunt/untested.ts';
 import {
   describeNotSimulated,
   HARDLY_SERVED_MESSAGE,
@@ -51,6 +46,8 @@ const CLEANUP_MS = 500;
  * deadline.
  */
 const HANG_LIMIT_MS = 14_000;
+
+const LIMIT_NAMES = { time: 'hunt.time' };
 
 /** Returns a result for the hunt itself, followed by one for each failure that it found. */
 export async function runHuntItem(item: HuntItem, context: ItemContext): Promise<ItemResult[]> {
@@ -134,16 +131,17 @@ export async function runHuntItem(item: HuntItem, context: ItemContext): Promise
     problemTrial?.reasons[0] ?? (untested === undefined ? undefined : because('never-tested', { name: untested }));
   const { seeds, operations, virtualNs } = tally;
   // The run lists the faults and methods that none of its items tested.
-  const omissions = listHuntGaps(parts, tally, { time: 'hunt.time' }).filter(
-    ({ code }) => !['untested', 'methods-uncalled'].includes(code),
+  const omissions = listHuntGaps(parts, tally, LIMIT_NAMES, []).filter(
+    ({ code }) => code !== 'faults' && code !== 'methods',
   );
-  if (item.isTooShortToSimulate) omissions.push(createGap('too-short-to-simulate'));
+  if (item.isTooShortToSimulate)
+    omissions.push(expecting('items', [['the hunt in the simulator', 'it aims crashes at changes of files']]));
   const huntResult = {
     ...buildBareResult(item, outcome, describeHunt(parts, tally, finds, problemTrial)),
     fingerprint: reason === undefined ? null : fingerprintOfReason(outcome, reason, item.system),
-    ...tally.gaps.shared,
+    gaps: textsOf(tally.gaps.shared),
     omissions: textsOf(omissions),
-    codedGaps: [...(tally.gaps.shared.codedGaps ?? []), ...omissions],
+    codedGaps: [...tally.gaps.shared, ...omissions],
     tested: [...tested],
     ...(tally.idleFaults.size > 0 && { idleFaults: [...tally.idleFaults.keys()] }),
     isTooShort: tally.outcome === 'vacuous' && seeds < TELLING_SEEDS_MIN && item.asked === undefined,
@@ -181,12 +179,8 @@ function describeHunt(
   const found = violations.join(', and ') || 'no violation';
   const vacuous = countVacuous(tally) === 0 ? '' : `, ${countVacuous(tally)} inconclusive`;
   const clauses = [`${tally.describeCount()}, ${where}: ${found}${vacuous}`];
-  const hasFixedTrialLength = parts.main.kind === 'processes' && parts.main.plan.timeMs !== null;
-  const formatRemedy = (budget: string): string =>
-    `the hunt needs ${budget} of the nightly run${hasFixedTrialLength ? ', and no "time"' : ''}`;
-  if (outcome === 'pass') clauses.push(...describeStandardCoverage(parts.main, tally, formatRemedy));
   const sites = outcome === 'pass' ? computeSiteCoverage(parts.main, tally) : null;
-  if (sites !== null) clauses.push(describeSiteCoverage(sites), ...(sites.onlyAppends ? [ONLY_APPENDS_WARNING] : []));
+  if (sites !== null) clauses.push(describeSiteCoverage(sites));
   const ageing = outcome === 'pass' && describeAgeing(tally);
   if (ageing) clauses.push(ageing);
   if (trials === 0 && !tally.interrupted) clauses.push('no trial ended within the budget');
@@ -197,9 +191,12 @@ function describeHunt(
   else if (outcome === 'vacuous' && tally.outcomes.pass > 0 && tally.lacksFault) clauses.push(NO_FAULT_MESSAGE);
   if (['pass', 'vacuous'].includes(outcome) && tally.peersConnected === false) clauses.push(NO_PEER_CONNECTED);
   if (outcome === 'pass' || (outcome === 'violation' && counts.new === 0))
-    clauses.push(...describeOmissions(parts.main, tally));
+    clauses.push(
+      ...textsOf(listHuntGaps(parts, tally, LIMIT_NAMES)).map(escapeToOneLine),
+      ...describeLeftOut(findOmissions(parts.main, tally).leftOut),
+    );
+  else if (parts.unsimulated !== undefined) clauses.push(describeNotSimulated(parts.unsimulated));
   if (tally.hardlyServed) clauses.push(HARDLY_SERVED_MESSAGE);
-  if (parts.unsimulated !== undefined) clauses.push(describeNotSimulated(parts.unsimulated));
   if (tally.interrupted) clauses.push('interrupted');
   return clauses.join('; ');
 }

@@ -3,6 +3,7 @@
  * hunt. It is called by the nightly run itself and by queue workers. Only the hunt returns more than one result.
  */
 
+import { encodeGaps } from '../../../history/gaps/gap.ts';
 import { because, reasonFor } from '../../../history/reasons/reason.ts';
 import { openResultsDatabase, type ResultsDatabase } from '../../../history/store/results-database.ts';
 import { abortAfter } from '../../../runtime/abort-after.ts';
@@ -84,7 +85,7 @@ async function runTrialItem(item: TrialItem, context: ItemContext): Promise<Item
     : isAlsoVacuous(trial) && fingerprintOfReason('vacuous', trial.reasons[1] ?? because('also-vacuous'), item.system);
   return {
     ...result,
-    ...single.tally.gaps.shared,
+    ...encodeGaps(single.tally.gaps.shared),
     sentence,
     tested: trial.tested,
     ...(reservation && { reservation }),

@@ -32,8 +32,6 @@ const resultSchema = z.object({
     gaps: true,
     codedGaps: true,
     tested: true,
-    silentNodes: true,
-    uncalledMethods: true,
     fingerprint: true,
     seed: true,
     again: true,

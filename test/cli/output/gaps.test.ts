@@ -1,23 +1,23 @@
 import { expect, it } from 'vitest';
 import { formatResult } from '../../../cli/output/result.ts';
-import { createGap, decodeGaps } from '../../../history/gaps/gap.ts';
+import { createGap, decodeGaps, expecting } from '../../../history/gaps/gap.ts';
 import { renderRankedGaps } from '../../../reports/gaps.ts';
 
 const gaps = [
   ...decodeGaps(['of an earlier version']),
-  createGap('threads-uninterrupted'),
-  createGap('no-restart'),
-  createGap('no-failover', 'leader'),
-  createGap('no-restart'),
-  createGap('no-power-loss'),
+  expecting('worlds', [['processes', 'no thread was interrupted']]),
+  expecting('methods', ['cas']),
+  createGap('no-failover', true, false),
+  expecting('methods', ['cas']),
+  expecting('faults', ['kill', ['power', 'unsynced data was not dropped']]),
 ];
 
 it('a pass shows its three most important gaps, each with what to do', () => {
   expect(formatResult({ headline: 'PASS', gaps }, {}).split('\n')).toEqual([
     'PASS',
     '  gaps    No failover was seen. Test with kill or partition; to require a failover, set majorityServes: true.',
-    '          No node restarted. Add the fault kill.',
-    '          Unsynced data was not dropped. Add the fault power.',
+    '          Untested faults: kill, power (unsynced data was not dropped). Add them to the faults, or test longer if they are among them.',
+    '          Untested methods: cas. Test longer, or name a workload that calls them with --workload.',
     '          (2 more with --verbose)',
     '',
   ]);
@@ -26,6 +26,6 @@ it('a pass shows its three most important gaps, each with what to do', () => {
 it('--verbose and a fold of the page have the rest', () => {
   expect(formatResult({ headline: 'PASS', gaps }, { verbose: true })).toMatch(/thread.*\n +Of an earlier version\.\n$/);
   expect(renderRankedGaps(gaps)?.markup).toMatch(
-    /power\.<\/li><\/ul><details><summary>2 more.*thread.*earlier version/,
+    /--workload\.<\/li><\/ul><details><summary>2 more.*thread.*earlier version/,
   );
 });

@@ -21,7 +21,7 @@ function createShortShell() {
 it('a pass says in eight lines what was not tested, and what to run next', async () => {
   const ordeal = createShortShell();
   expect(await ordeal(RUN, 0, 8)).toMatch(
-    /^PASS .*\n {2}gaps +No failover was seen.*\n +No node restarted.*\n(?: {10}.*\n){2} {2}report .*\n {2}next .* hunt (?!.*--faults)/,
+    /^PASS .*\n {2}gaps +No failover was seen.*\n +Untested faults: kill.*\n(?: {10}.*\n){1,2} {2}report .*\n {2}next .* hunt (?!.*--faults)/,
   );
   expect(await ordeal(HUNT, 0, 8)).toMatch(/^PASS .*\n {2}gaps .*\n(?: {10}.*\n){0,3} {2}next .*--continue\n/);
 });

@@ -1,6 +1,7 @@
 import { describe, expect, it } from 'vitest';
-import { createGap, rankGaps, textsOf } from '../../../history/gaps/gap.ts';
+import { createGap, encodeGaps, expecting, rankGaps, textsOf } from '../../../history/gaps/gap.ts';
 import { type NightlyItem, type NightlyRun, NOTHING_MEASURED } from '../../../history/store/nightly-run.ts';
+import { upgradeNight } from '../../../history/upgrade/night.ts';
 import { formatAnnotations } from '../../../reports/nightly/annotations.ts';
 import { buildBisectCommand } from '../../../reports/nightly/commit-range.ts';
 import { describeUnusedExpectations } from '../../../reports/nightly/expected.ts';
@@ -43,19 +44,19 @@ const mixed = buildNightlyRun(9, [canary, buildItem(), excused, undecided, broke
 
 it('a doubt about a fault stands beside the verdict, before what was not tried', () => {
   const doubt = createGap('bypass-unseen', ['n1']);
-  const untried = [createGap('no-hunt', true), createGap('no-restart'), createGap('no-power-loss')];
+  const untried = [createGap('no-hunt'), expecting('faults', ['kill']), expecting('items', ['a trial'])];
   expect(rankGaps([...untried, doubt]).shown[0]).toEqual(doubt);
 });
 
 it.each([0, 1, 2])('a night keeps a doubt about a fault that only its item %i has', (doubtful) => {
   const doubt = createGap('bypass-unseen', ['n1']);
   const items = [0, 1, 2].map((index) => {
-    const codedGaps = index === doubtful ? [doubt, createGap('no-restart')] : [];
+    const codedGaps = index === doubtful ? [doubt, expecting('faults', ['kill'])] : [];
     return buildItem({ id: `trial/${index}`, gaps: textsOf(codedGaps), codedGaps });
   });
-  const gaps = listNightlyGaps(buildNightlyRun(9, items), []);
+  const gaps = listNightlyGaps(buildNightlyRun(9, items));
   expect(gaps).toContainEqual(doubt);
-  expect(gaps.map(({ code }) => code)).not.toContain('no-restart');
+  expect(gaps.map(({ code }) => code)).not.toContain('faults');
 });
 
 describe('a night with mixed outcomes', () => {
@@ -187,18 +188,15 @@ describe('with several systems', () => {
   it('each system has its own unused faults, once the night has ended', () => {
     const possibleFaults = { raft: ['kill', 'pause'], etcd: ['kill'] };
     const tonight = buildNightlyRun(9, [buildItem({ tested: ['kill'] }), etcd], { possibleFaults });
-    expect(describeNightlyGaps(tonight, [])).toEqual([
-      'in raft, faults that took effect in no trial: pause',
-      'in etcd, faults that took effect in no trial: kill',
-    ]);
-    expect(describeNightlyGaps({ ...tonight, endedAt: null }, [])).toEqual([]);
+    expect(describeNightlyGaps(tonight)).toEqual(['in raft, untested faults: pause', 'in etcd, untested faults: kill']);
+    expect(describeNightlyGaps({ ...tonight, endedAt: null })).toEqual([]);
   });
 
   it('a longer budget is not advised for a fault that was injected without effect', () => {
     const tonight = buildNightlyRun(9, [buildItem({ idleFaults: ['kill'] })], {
       possibleFaults: { raft: ['kill', 'pause'] },
     });
-    expect(describeNightlyGaps(tonight, [])).toEqual(['faults that took effect in no trial: pause']);
+    expect(describeNightlyGaps(tonight)).toEqual(['untested faults: pause']);
   });
 
   it('a kill is not called unused if the failure ended its trial before the node was back', async () => {
@@ -206,24 +204,31 @@ describe('with several systems', () => {
     const faultsBeforeFailure = listFaultsBeforeFailure(await trialWith({ faults }));
     const possibleFaults = { raft: ['kill', 'pause'] };
     const tonight = buildNightlyRun(9, [{ ...stale, faultsBeforeFailure }], { possibleFaults });
-    expect(describeNightlyGaps(tonight, [])).toEqual(['faults that took effect in no trial: pause']);
+    expect(describeNightlyGaps(tonight)).toEqual(['untested faults: pause']);
   });
 });
 
 it('a night has the gaps that all its passes share, whatever their figures', () => {
   const items = [
-    buildItem({ gaps: ['only 3 ran', 'no restart'], silentNodes: ['n1', 'n2'], uncalledMethods: ['cas', 'delete'] }),
-    buildItem({ gaps: ['only 1,200 ran'], silentNodes: ['n2'], uncalledMethods: ['cas'] }),
+    buildItem(encodeGaps([expecting('nodes', ['n1', 'n2']), createGap('light-load', 3, 10), createGap('no-overlap')])),
+    buildItem(encodeGaps([expecting('nodes', ['n2']), createGap('light-load', 1200, 5000)])),
     buildItem({ kind: 'corpus', gaps: [] }),
     { ...stale, gaps: [] },
   ];
-  const earlier = [7, 8].map((day) => buildNightlyRun(day, [buildItem({ gaps: [] })]));
-  expect(describeNightlyGaps(buildNightlyRun(9, items, { noHunt: 'off' }), earlier)).toEqual([
+  expect(describeNightlyGaps(buildNightlyRun(9, items, { noHunt: 'off' }))).toEqual([
     'no hunt ran',
     expect.stringMatching(/^no client was served through n2 while/),
-    'only 3 ran',
-    'never called: cas',
-    'no client was served through n2, unlike in the nightly run of 2026-11-08',
+    'the load was light, with 3 of 10 planned operations sent',
+  ]);
+});
+
+it('the gaps of a stored night show, whatever their codes', () => {
+  const codedGaps = [{ code: 'no-restart', text: 'no node restarted', remedy: 'add the fault kill' }];
+  const item = { ...buildItem({ gaps: ['no node restarted', 'without a code'], codedGaps }), uncalledMethods: ['cas'] };
+  expect(describeNightlyGaps(upgradeNight(buildNightlyRun(9, [item, item])) as NightlyRun)).toEqual([
+    'no node restarted',
+    'without a code',
+    'untested methods: cas',
   ]);
 });
 

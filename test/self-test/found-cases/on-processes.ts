@@ -44,7 +44,7 @@ export const ON_PROCESSES: FoundCases = {
     fields: { command: 'hunt', description: 'hooks', alsoOffers: 'log' },
     patience: 2,
     outcome: 'pass',
-    says: /^PASS(?!.*(?:Left out:|Untested:|The workload)[^;.\n]*\blog\b)/s,
+    says: /^PASS(?!.*(?:Untested workloads:|The workload)[^;.\n]*\blog\b)/s,
   },
   'servers that look independent, but talk over UDP': {
     fields: { description: 'javascript', mistake: 'peers-use-udp' },
@@ -107,7 +107,7 @@ export const ON_PROCESSES: FoundCases = {
     fields: { command: 'nightly', invariant: 'and', faults: [], offersDelete: true },
     patience: 3,
     outcome: 'pass',
-    says: /invariants .* were not checked/,
+    says: /[Uu]nchecked invariants: /,
   },
   'a night of a Maelstrom node': {
     fields: { command: 'nightly', description: 'maelstrom', flaws: ['invents'] },

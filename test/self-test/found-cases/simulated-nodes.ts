@@ -74,7 +74,7 @@ export const SIMULATED_NODES: FoundCases = {
       seed: 736831,
     },
     outcome: 'pass',
-    says: /No key was deleted/,
+    says: /Untested methods: .*delete \(/,
   },
   'a model whose state is a Map': {
     fields: { ...SIMULATED, model: 'map', quirks: ['slow'] },

@@ -2,6 +2,7 @@
 
 import * as fc from 'fast-check';
 import { expect, it, vi } from 'vitest';
+import { createGap, expecting } from '../../../history/gaps/gap.ts';
 import { because } from '../../../history/reasons/reason.ts';
 import type { TrialOutcome } from '../../../history/trial-records.ts';
 import { type HuntOptions, runHunt } from '../../../series/hunt/driver.ts';
@@ -77,15 +78,18 @@ it.each([
 it('a simulated hunt names the faults that no seed drew, and the gaps that no pass closed', () => {
   const tally = new HuntTally();
   const pass = { ...trialOf(0, simulated, 'pass'), tested: ['register', 'kill'] };
-  tally.add({ ...pass, gaps: { uncovered: ['no restart', 'only 3 succeeded'], allowed: ['a hook was trusted'] } });
-  tally.add({ ...pass, gaps: { uncovered: ['only 4 succeeded'], allowed: [] } });
-  const { untested, gaps } = findOmissions(simulated, tally);
+  tally.add({
+    ...pass,
+    gaps: [expecting('nodes', ['n1']), createGap('light-load', 3, 10), expecting('targets', ['pause'])],
+  });
+  tally.add({ ...pass, gaps: [createGap('light-load', 4, 10)] });
+  const { untested } = findOmissions(simulated, tally);
   const { leftOut } = findOmissions(createHostedHunt({ workload: 'register' }, [], 100), tally);
   expect(untested).toContain('queue');
   expect(untested.includes('pause')).toBe(true);
   expect(untested.includes('kill')).toBe(false);
   expect('queue' in leftOut).toBe(true);
-  expect(gaps).toEqual(['a hook was trusted (in 1 of 2 passes)', 'only 3 succeeded']);
+  expect(tally.gaps.all).toMatchObject([{ code: 'light-load' }, { code: 'targets' }]);
 });
 
 it.each<{
@@ -145,10 +149,10 @@ it.each<{
 
 it('a hunt names no gap that a violation has closed', () => {
   const tally = tallySeeds([
-    buildSummary('pass', { gaps: { uncovered: ['no restart', 'no delete'], allowed: [] } }),
-    buildSummary('violation', { gaps: { uncovered: ['no delete'], allowed: [] } }),
+    buildSummary('pass', { gaps: [expecting('faults', ['kill', 'power'])] }),
+    buildSummary('violation', { gaps: [expecting('faults', ['power'])] }),
   ]);
-  expect(tally.gaps.all).toMatchObject([{ text: 'no delete' }]);
+  expect(tally.gaps.all).toMatchObject([{ text: 'untested faults: power' }]);
 });
 
 const REFUSED = {

@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
-import { createGap } from '../../../history/gaps/gap.ts';
+import { expecting } from '../../../history/gaps/gap.ts';
 import { describeGap } from '../../../reports/gaps.ts';
-import { listGapsOfPasses, listHuntGaps } from '../../../series/hunt/gaps.ts';
+import { listHuntGaps } from '../../../series/hunt/gaps.ts';
 import type { Hunt } from '../../../series/hunt/hunt.ts';
 import type { TrialSummary } from '../../../series/summary.ts';
 import { buildIdleSummary, buildSummary, tallySeeds } from '../summaries.ts';
@@ -17,29 +17,24 @@ function buildHunt(changes: object = {}, target: object = {}): Hunt {
 const describeGaps = (main: Hunt, trials: TrialSummary[], seeds?: string): string =>
   listHuntGaps({ main }, tallySeeds(trials), { time: '--time', seeds }).map(describeGap).join('\n');
 
-it.each([
-  ['clean-stop', 'Make the node exit on SIGTERM'],
-  ['slow', 'Try it alone with `ordeal run --faults slow`'],
-])('a longer hunt is no remedy for a %s that had no effect', (name, remedy) => {
-  const hunt = buildHunt({ faults: [name] }, { system: 'etcd' });
-  const untested = new RegExp(`Untested: .*${name}`);
-  const gaps = describeGaps(hunt, [pass, buildIdleSummary(name)]);
-  expect(gaps).toContain(`The fault ${name} happened once, but showed no effect. ${remedy}`);
-  expect(gaps).not.toMatch(untested);
+it.each(['clean-stop', 'slow'])('a longer hunt is no remedy for a %s that had no effect', (name) => {
+  const gaps = describeGaps(buildHunt({ faults: [name] }, { system: 'etcd' }), [pass, buildIdleSummary(name)]);
+  expect(gaps).toContain(`Faults that missed their effect: ${name}. Try each alone`);
+  expect(gaps).not.toMatch(new RegExp(`Untested.*${name}`));
 });
 
-it('a hunt is not told to add a fault that it has', () => {
-  const coded = [createGap('no-restart'), createGap('no-power-loss')];
-  const tally = tallySeeds([{ ...pass, gaps: { uncovered: coded.map(({ text }) => text), allowed: [], coded } }]);
-  expect(listGapsOfPasses({ main: buildHunt({ faults: ['power'] }) }, tally)).toMatchObject([{ code: 'no-restart' }]);
-  expect(listGapsOfPasses({ main: buildHunt() }, tally)).toMatchObject([{ code: 'no-power-loss' }]);
+it('one gap has the faults that the plan and the trials of a hunt lack', () => {
+  const gaps = [expecting('faults', [['kill', 'no node restarted'], 'power'])];
+  expect(
+    describeGaps(buildHunt({ faults: ['kill', 'pause'] }), [{ ...pass, gaps }]).match(/Untested faults.*?\./g),
+  ).toEqual(['Untested faults: kill (no node restarted), power, pause.']);
 });
 
 it('a hunt names the shapes of data that no pass had', () => {
   expect(describeGaps(buildHunt(), [{ ...pass, triedShapes: ['long values'] }])).toContain(
-    'Long keys and bulk keys were not tested. Hunt with a longer --budget.',
+    'Untested data: long keys, bulk keys. Hunt with a longer --budget.',
   );
-  expect(describeGaps(buildHunt({ timeMs: 3000 }), [pass])).toContain('bulk keys were not tested. Drop --time');
+  expect(describeGaps(buildHunt({ timeMs: 3000 }), [pass])).toContain('bulk keys. Drop --time');
 });
 
 it.each([
@@ -48,7 +43,7 @@ it.each([
   ['the user turned them off', buildHunt({}, { largeValues: false }), {}],
   ['the workload takes none', buildHunt({ workloads: ['counter'] }), {}],
 ])('untried shapes are no gap if %s', (_, hunt, change) => {
-  expect(describeGaps(hunt, [{ ...pass, ...change }])).not.toContain('were not tested');
+  expect(describeGaps(hunt, [{ ...pass, ...change }])).not.toContain('Untested data');
 });
 
 it('the remedy for missed scenarios names only the flags that were given', () => {

@@ -46,7 +46,7 @@ describe('a hunt of a system file', () => {
 
   it.each([
     ['amnesia', /^VIOLATION .*\n {2}seed 2: /],
-    ['sound', /^PASS .*standard scenarios full speed.*Give the hunt a budget of \d+ s, and drop --seeds\./s],
+    ['sound', /^PASS .*Untested scenarios: full speed.*Give the hunt a budget of \d+ s, and drop --seeds\./s],
   ])('repeats a standard scenario by its seed, with the store %s', async (name, expected) => {
     const system = ['--system', './test/trial/stores/system.mjs', '--nodes', '1', '--set', `store=${name}`];
     const { out } = await ordeal(

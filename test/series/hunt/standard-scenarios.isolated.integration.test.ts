@@ -2,7 +2,7 @@ import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { isRoundStep } from '../../../nemesis/scheduling/schedule.ts';
 import { buildSeedSpec } from '../../../series/hunt/hunt.ts';
-import { computeStandardCoverage, describeStandardCoverage } from '../../../series/hunt/processes/standard/progress.ts';
+import { computeStandardCoverage } from '../../../series/hunt/processes/standard/progress.ts';
 import { STANDARD_SCENARIOS } from '../../../series/hunt/processes/standard/scenarios.ts';
 import { buildStandardTrial, STANDARD_SEED_PERIOD } from '../../../series/hunt/processes/standard/seeds.ts';
 import type { TrialSystem } from '../../../systems/running-system.ts';
@@ -21,7 +21,7 @@ describe('a hunt on processes', () => {
     for (let from = 1000; from < 1000 + STANDARD_SEED_PERIOD; from += 5) {
       const { seeds, tally } = await huntFor(25_000, null, { from });
       expect(seeds.slice(0, 3).flatMap(namesOf)).toEqual(POSSIBLE);
-      expect(describeStandardCoverage(hunt, tally, String)).toEqual([]);
+      expect(computeStandardCoverage(hunt, tally)).toMatchObject({ missed: [], inconclusive: [] });
     }
   });
 
@@ -51,9 +51,7 @@ describe('a hunt on processes', () => {
   it('tries a vacuous one again, and does not count it as tested', async () => {
     const { seeds, tally } = await huntFor(40_000, null, { idleFault: 'kill', atOnce: 1 });
     expect(seeds.slice(0, 4)).toEqual([4, 1, 2, 2 + STANDARD_SEED_PERIOD]);
-    expect(describeStandardCoverage(hunt, tally, String)).toEqual([
-      'standard scenarios that proved nothing: restart of all nodes',
-    ]);
+    expect(computeStandardCoverage(hunt, tally)).toMatchObject({ missed: [], inconclusive: ['restart of all nodes'] });
   });
 });
 

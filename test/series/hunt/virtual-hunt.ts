@@ -1,6 +1,7 @@
 /** A hunt on processes whose trials only take virtual time. */
 
 import { afterEach, beforeEach, vi } from 'vitest';
+import { expecting } from '../../../history/gaps/gap.ts';
 import { because } from '../../../history/reasons/reason.ts';
 import { createCutoffSignal } from '../../../series/hunt/budget.ts';
 import { buildSeedSpec, type Hunt } from '../../../series/hunt/hunt.ts';
@@ -45,7 +46,7 @@ export async function huntFor(
             because('interrupted'),
           ),
           tested: [workload, ...faults],
-          silentNodes: ['n3', `n${1 + (seed % 2)}`],
+          gaps: [expecting('nodes', ['n3', `n${1 + (seed % 2)}`])],
         };
         seeds.push(seed);
         setTimeout(() => resolve([passed]), timeMs + overheadMs(seed));

@@ -160,18 +160,6 @@ describe('the commits of a failure', () => {
   });
 });
 
-it('a night says since when a node is silent', () => {
-  const silent = [buildItem({ gaps: [], silentNodes: ['n3'] })];
-  const { gaps } = buildNightlyPage(buildNightlyRun(3, silent), [
-    buildNightlyRun(1, [buildItem({ gaps: [] })]),
-    buildNightlyRun(2, silent),
-  ]);
-  expect(gaps).toMatchObject([
-    { code: 'nodes-idle' },
-    { text: 'no client was served through n3, unlike in the nightly run of 2026-11-01' },
-  ]);
-});
-
 it('a hunt that met an expected failure still has the gaps of its passes', () => {
   const hunt = buildItem({
     id: 'hunt',

@@ -3,6 +3,7 @@ import { join } from 'node:path';
 import { deflateRawSync } from 'node:zlib';
 import { expect, it, vi } from 'vitest';
 import { z } from 'zod';
+import { expecting } from '../../../history/gaps/gap.ts';
 import { because } from '../../../history/reasons/reason.ts';
 import { CRASH_VARIANTS, SITE_CHARACTERS_MAX, SITES_MAX } from '../../../nemesis/crash-sites/counts.ts';
 import { createHostedHunt } from '../../../series/hunt/hunt.ts';
@@ -77,13 +78,11 @@ it('an offer cannot make a worker load a file or run a program', () => {
 it('a violation may end a batch early, and arrives with all that the sender adds up', () => {
   const trials = [
     buildSummary('pass', {
-      gaps: { uncovered: ['a'], allowed: ['b'] },
+      gaps: [expecting('nodes', ['n1'])],
       methods: { offered: ['read'], succeeded: [] },
       overloaded: true,
       peersConnected: false,
       independentNodes: true,
-      silentNodes: ['n1'],
-      uncalledMethods: ['cas'],
     }),
     buildSummary('violation', { seed: 2, bundle: 'abc' }),
   ];

@@ -1,6 +1,7 @@
 /** The simulator stands in for processes: another seed with the same schedule has other timing and leaders. */
 
 import { describe, expect, it } from 'vitest';
+import { textsOf } from '../../../history/gaps/gap.ts';
 import { because } from '../../../history/reasons/reason.ts';
 import type { FaultRecord } from '../../../history/trial-records.ts';
 import { readRecordedTargets } from '../../../nemesis/records.ts';
@@ -90,7 +91,7 @@ describe('a rerun', () => {
   it('whose faults differed says so, and counts only if it fails', async () => {
     const trial = await run(specOf({ schedule: pauseOfDeadNode({}) }));
     expect(trial).toMatchObject({ outcome: 'pass', summary: 'the pause planned at 0.5 s hit n2 instead of n1' });
-    expect(trial.gaps?.allowed.join()).toContain(trial.summary);
+    expect(textsOf(trial.gaps ?? []).join()).toContain(trial.summary);
     expect(asRerun(trial)).toMatchObject({ outcome: 'vacuous', counted: 0 });
     expect(asRerun({ ...trial, outcome: 'violation' })).toMatchObject({ outcome: 'violation', counted: 1 });
   });
@@ -119,7 +120,7 @@ describe('a rerun', () => {
     const again = async (faults: FaultRecord[]) => asRerun(await run(withRecordedFaults(spec, faults)));
     const excused = await again(before.faults);
     expect(excused.outcome).toBe('pass');
-    expect(excused.gaps.shared.gaps?.join()).toContain('partition had no effect');
+    expect(textsOf(excused.gaps.shared).join()).toContain('partition (as in the recorded trial)');
     expect((await again(before.faults.map((one) => ({ ...one, tookEffect: true })))).outcome).toBe('vacuous');
   });
 });

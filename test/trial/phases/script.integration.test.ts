@@ -26,7 +26,10 @@ it('clients send just the calls of a script, each at its time, and a pass says s
     { f: 'read', invokedAt: drive!.mainBeganAt + READ.at, result: 1 },
   ]);
   expect(faults).toEqual([]);
-  expect(verdict).toMatchObject({ outcome: 'pass', coverage: { allowedGaps: ['only the calls of a script ran'] } });
+  expect(verdict).toMatchObject({
+    outcome: 'pass',
+    coverage: { allowedGaps: [expect.stringContaining('only the calls of a script ran')] },
+  });
 });
 
 it('a script in which no call succeeds does not pass', async () => {

@@ -147,7 +147,7 @@ it('a pass says so if other nodes fell silent together with the target', async (
   const { system } = store();
   const onAll = (hook: 'pause' | 'resume') => (node: Node) => NODES.map((id) => system[hook]?.({ ...node, id }));
   const { gaps } = await trialOf({ ...system, pause: onAll('pause'), resume: onAll('resume') }, fields);
-  expect(gaps).toEqual([expect.stringContaining('a pause may have hit another node')]);
+  expect(gaps).toEqual([expect.stringMatching(/may have hit another node.*: pause$/)]);
 });
 
 it('a chase counts only if a hook works', async () => {

@@ -79,21 +79,3 @@ export function computeStandardCoverage(hunt: Hunt, tally: HuntTally): StandardC
         : Math.ceil((SUGGESTED_BUDGET.margin * neededMs) / SUGGESTED_BUDGET.stepMs) * SUGGESTED_BUDGET.stepMs,
   };
 }
-
-/**
- * The caveats of a pass, without capitals or full stops. `formatRemedy` turns a budget such as "90s" into advice for
- * the calling command.
- */
-export function describeStandardCoverage(
-  hunt: Hunt,
-  tally: HuntTally,
-  formatRemedy: (budget: string) => string,
-): string[] {
-  const { missed = [], inconclusive = [], budgetMs = null } = computeStandardCoverage(hunt, tally) ?? {};
-  return [
-    ...(budgetMs === null
-      ? []
-      : [`no time for the standard scenarios (${missed.join(', ')}): ${formatRemedy(`${budgetMs / 1000}s`)}`]),
-    ...(inconclusive.length === 0 ? [] : [`standard scenarios that proved nothing: ${inconclusive.join(', ')}`]),
-  ];
-}

@@ -4,11 +4,11 @@ import { expect, it } from 'vitest';
 import { because } from '../../../../history/reasons/reason.ts';
 import { stopsCleanly } from '../../../../nemesis/lookup.ts';
 import { paramsOf } from '../../../../nemesis/scheduling/params.ts';
+import { listHuntGaps } from '../../../../series/hunt/gaps.ts';
 import { buildSeedSpec, type Hunt } from '../../../../series/hunt/hunt.ts';
 import { HuntTally } from '../../../../series/hunt/hunt-tally.ts';
 import { planHunt } from '../../../../series/hunt/processes/plan.ts';
 import { SeedOrder } from '../../../../series/hunt/processes/seed-order.ts';
-import { findOmissions } from '../../../../series/hunt/untested.ts';
 import { withRunner } from '../../../../series/runner.ts';
 import { summarizeWithoutVerdict } from '../../../../series/summary.ts';
 import type { TrialSystem } from '../../../../systems/running-system.ts';
@@ -51,7 +51,9 @@ it('a hunt on processes tries it only once on a store that never closes, and say
     order.recordEnd(seed, hasStops ? 'vacuous' : 'pass');
   }
   expect({ stopping, preventsPass: tally.untested }).toEqual({ stopping: [5], preventsPass: [] });
-  expect(findOmissions(hunt, tally).gaps).toContainEqual(expect.stringContaining('n1 was still running'));
+  expect(
+    listHuntGaps({ main: hunt }, tally, { time: '--time' }).find(({ code }) => code === 'effects')?.text,
+  ).toContain('n1 was still running');
 });
 
 it('"all" does not include it', async () => {
