@@ -57,12 +57,16 @@ export function saveVerdictAndFinish(
   database.finishTrial(id, { durationNs: database.getTrial(id).durationNs ?? lastEventNs, outcome: verdict.outcome });
 }
 
-/** Like `parseStoredSpec`, but also accepts a REPL session, which can be judged but not rerun. */
+/**
+ * Like `parseStoredSpec`, but with the recovery time for which the trial waited. It also accepts a REPL session, which
+ * can be judged but not rerun.
+ */
 export function parseSpecForJudging(trial: TrialRow & WithDefinitions): CompleteSpec {
+  const recorded = trial.spec && { ...(trial.spec as { readonly [field: string]: Json }), systemRecoveryMs: null };
   // The system's file may have asked for namespaces only since the trial ran.
   if (!isReplTrial(trial))
-    return parseStoredSpec({ ...trial, spec: trial.spec && { network: 'proxies', ...(trial.spec as object) } });
-  const { byHand: _, electionTimeoutMs: _timeout, ...spec } = trial.spec as { readonly [field: string]: Json };
+    return parseStoredSpec({ ...trial, spec: recorded && { network: 'proxies', ...(recorded as object) } });
+  const { byHand: _, electionTimeoutMs: _timeout, ...spec } = recorded as { readonly [field: string]: Json };
   return { ...parseStoredSpec({ ...trial, spec }), byHand: true };
 }
 

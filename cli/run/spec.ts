@@ -44,6 +44,7 @@ export async function buildRunSpec(flags: SpecFlags): Promise<CompleteSpec> {
   if (changed.length > 0 && fields.schedule && !flags.quiet)
     printProblem(`${changed.map(flagOf).join(', ')} replaces the schedule of --spec with a new one`);
   if (changed.length > 0) fields.schedule = null;
+  if (flagFields.recoveryMs !== undefined) fields.systemRecoveryMs = null;
   if (changed.includes('timeMs')) delete fields.overtimeMs;
   const nameOf = (field: string): string => (field in flagFields ? flagOf(field as FieldName) : field);
   const spec = parseSpec({ seed: freshSeed(), ...fields }, nameOf);

@@ -15,7 +15,6 @@ import { paramsOf } from '../../nemesis/scheduling/params.ts';
 import { systemOf } from '../../trial/spec/definitions.ts';
 import type { CompleteSpec } from '../../trial/spec/schema.ts';
 import { selectTestedFields } from '../../trial/spec/tested.ts';
-import { defaultRecoveryMs } from '../../trial/spec/timing.ts';
 import { traitsOf } from '../../world/traits.ts';
 import { buildCalibrationSpec, CALIBRATION_LENGTHS_MS } from '../hunt/programs/plan.ts';
 import type { Runner } from '../runner.ts';
@@ -54,8 +53,8 @@ const canMeasureFailover = (spec: CompleteSpec): boolean =>
 /** The time that the system needs to replace a leader: measured for simulated programs, and otherwise as it states. */
 export async function measureFailoverMs(spec: CompleteSpec, runner: Runner, { tally, signal }: SeriesOptions) {
   if (!canMeasureFailover(spec)) return systemOf(spec).failoverMs || undefined;
-  const { check, startMs, recoveryMs, world, environment } = spec;
-  const tested = { ...selectTestedFields(spec), check, startMs, recoveryMs, world, environment };
+  const { check, startMs, recoveryMs, systemRecoveryMs, world, environment } = spec;
+  const tested = { ...selectTestedFields(spec), check, startMs, recoveryMs, systemRecoveryMs, world, environment };
   const runCalibration = async (seed: number, timeMs: number) => {
     const seeded = { ...tested, seed };
     const trial = await runner.run(buildCalibrationSpec(seeded, timeMs), {
@@ -104,7 +103,7 @@ export function fitSpecToFailover(entry: TimedScenario, failoverMs = systemOf(en
   if (canMeasureFailover(spec)) return scaleAllTimes(spec, factor);
   // Nodes start and answer no faster for a shorter timeout, so shorter faults might have no effect.
   if (factor < 1) return spec;
-  return { ...stretchSchedule(spec, factor), recoveryMs: Math.max(spec.recoveryMs, defaultRecoveryMs(systemOf(spec))) };
+  return stretchSchedule(spec, factor);
 }
 
 /** Measures the current failover time, if the recorded one is known. Returns a function that scales a spec to it. */

@@ -21,6 +21,7 @@ import {
 import { chooseLeaseOptions } from './hold-time.ts';
 import type { CompleteSpec, SpecInput } from './schema.ts';
 import { parseSpec } from './spec.ts';
+import { givenRecoveryMs } from './timing.ts';
 
 export interface FlagDefinition {
   /** As commander declares it. */
@@ -215,7 +216,7 @@ export function formatRunCommand(given: CompleteSpec): string {
     ...given,
   };
   const named = Object.entries(spec).filter(([name]) => name in FIELDS);
-  let fields: SpecFields = Object.fromEntries(named);
+  let fields: SpecFields = { ...Object.fromEntries(named), recoveryMs: givenRecoveryMs(spec) };
   // A given time would take away the overtime, and change the schedule.
   if (spec.overtimeMs !== undefined) fields = { ...fields, timeMs: undefined };
   for (const [name] of named.filter(([field]) => !ALWAYS_PRINTED.includes(field))) {

@@ -212,6 +212,11 @@ export const specSchema = z.strictObject({
    * read. Default: the system's, or 30 s.
    */
   recoveryMs: z.number().int().min(100).max(RECOVERY_MAX_MS).default(DEFAULT_RECOVERY_MS),
+  /**
+   * Set by Ordeal: the system's recovery time when the spec was made, or null if one was given. While `recoveryMs` is
+   * equal to it, a rerun takes the system's present one.
+   */
+  systemRecoveryMs: z.number().int().nullable().default(null),
   /** Set by shrinking: the world, seed, load and faults of the trial that this one was shrunk from. Reruns try both. */
   original: z.record(z.string(), z.unknown()).optional(),
   // Fields that only the built-in cluster reads.

@@ -35,7 +35,7 @@ import { type CompleteSpec, DEFAULT_RATE, type Spec, type SpecInput, specSchema 
 import { computeScriptDefaults, requireValidScript } from './script.ts';
 import { requireSupportedWorkload } from './supported.ts';
 import { faultNames, faultsOf, listRoleFaultNames } from './system-faults.ts';
-import { defaultLength, defaultRecoveryMs, drawTimedSchedule } from './timing.ts';
+import { defaultLength, defaultRecoveryMs, drawTimedSchedule, givenRecoveryMs } from './timing.ts';
 import { trialTraits } from './traits.ts';
 
 export const NODES_MAX = 9;
@@ -163,10 +163,12 @@ function computeDefaults(spec: ParsedFields, given: SpecInput, system: TrialSyst
   // A server's command makes every node a member. A spare one could then lead, although no client can reach it.
   const isSpareMember = spec.spares === undefined && system.runsServers && !system.roles;
   const furtherMembers = isSpareMember && sized.nodes < NODES_MAX ? spares : 0;
+  const isRecoveryGiven = given.recoveryMs !== undefined && givenRecoveryMs(spec) !== undefined;
   return {
     nodes: sized.nodes + furtherMembers,
     ...(given.timeMs === undefined && defaultLength(sized, system)),
-    recoveryMs: given.recoveryMs ?? defaultRecoveryMs(system),
+    recoveryMs: isRecoveryGiven ? spec.recoveryMs : defaultRecoveryMs(system),
+    systemRecoveryMs: isRecoveryGiven ? null : defaultRecoveryMs(system),
     ratePerSecond: given.ratePerSecond ?? defaultRate(spec),
     keys: given.keys ?? keys,
     operationsPerKey: given.operationsPerKey ?? operationsPerKey,

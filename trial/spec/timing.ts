@@ -43,6 +43,10 @@ export function defaultRecoveryMs({ recoveryMs, failoverMs = 0 }: TrialSystem): 
   return recoveryMs ?? Math.min(RECOVERY_MAX_MS, Math.max(DEFAULT_RECOVERY_MS, 3 * failoverMs));
 }
 
+/** Undefined if the spec took its recovery time from the system. */
+export const givenRecoveryMs = (spec: { recoveryMs: number; systemRecoveryMs: number | null }): number | undefined =>
+  spec.recoveryMs === spec.systemRecoveryMs ? undefined : spec.recoveryMs;
+
 /**
  * Draws the fault schedule. For a system that recovers slowly, it also adds held faults, and if possible rearranges the
  * faults to run one after another.

@@ -11,6 +11,7 @@ import { listPossibleFaults } from '../../../trial/spec/possible-faults.ts';
 import type { CompleteSpec } from '../../../trial/spec/schema.ts';
 import { hasPickedOperations } from '../../../trial/spec/script.ts';
 import { selectTestedFields } from '../../../trial/spec/tested.ts';
+import { givenRecoveryMs } from '../../../trial/spec/timing.ts';
 import { trialTraits } from '../../../trial/spec/traits.ts';
 import { listScenarioNames } from '../../hunt/catalogue.ts';
 import { buildSeedSpec, type Hunt } from '../../hunt/hunt.ts';
@@ -57,7 +58,8 @@ function withLongWait(fault: ScheduledFault): ScheduledFault {
 
 /** One seed of each of these scenarios that suits the store. */
 function listHuntScenarios(spec: CompleteSpec, crashKind: string, names: readonly string[]): CompleteSpec[] {
-  const { workload, nodes, check, deletes, largeValues, startMs, recoveryMs, environment } = spec;
+  const { workload, nodes, check, deletes, largeValues, startMs, environment } = spec;
+  const recoveryMs = givenRecoveryMs(spec);
   const faults = [crashKind, ...listPossibleFaults(spec).filter(compactsLogs)];
   const hunt: Hunt = {
     kind: 'servers',
