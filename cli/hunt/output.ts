@@ -176,7 +176,7 @@ export function formatHuntResult(result: HuntResult, flags: HuntFlags): string {
 }
 
 /** Says what to change, if the hunt proved less than it could. */
-function suggestRemedy({ tally, preflightError }: HuntResult, { queue, budget }: HuntFlags): string | null {
+function suggestRemedy({ tally, preflightError }: HuntResult, { queue, budget, scenario }: HuntFlags): string | null {
   if (tally.gaveUp && tally.trials === 0)
     return 'the hunt gave up; if the store is only slow to begin serving, raise --recovery-time';
   if (tally.gaveUp) return 'the hunt gave up, because it began with broken seeds';
@@ -186,6 +186,8 @@ function suggestRemedy({ tally, preflightError }: HuntResult, { queue, budget }:
   if (tally.trials === 0 && !tally.interrupted && budget !== undefined)
     return 'no trial ended within the budget: give a longer --budget, or see with `ordeal run` whether the start hangs';
   if (tally.outcome !== 'vacuous' || tally.outcomes.pass === 0) return null;
+  if (tally.missedAims.length > 0)
+    return `the scenario ${scenario} did not ${tally.missedAims.join(' or ')}: mend what the gaps name, hunt longer, or choose another`;
   if (tally.untested.length === 0) return `${NO_FAULT_MESSAGE}: hunt longer, or ask for that with --faults none`;
   return `${tally.untested.join(', ')} took effect in no trial that passed: hunt longer, or choose the faults with --faults`;
 }

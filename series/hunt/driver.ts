@@ -4,6 +4,7 @@
  * It serves `ordeal hunt`, nightly runs, canaries and queue workers.
  */
 
+import { CATALOGUE } from './catalogue.ts';
 import { chooseFirstProcessSeed, planSimulatorShare } from './handover.ts';
 import { buildSeedSpec, type Hunt, listPlannedFaults } from './hunt.ts';
 import { findNextSeed } from './next-seed.ts';
@@ -34,6 +35,7 @@ export async function runHunt({ main, onProcesses }: HuntParts, options: HuntOpt
   const { from, seedsMax, tally, signal, keepGoing, endsAt = () => true } = options;
   const isFaultFree = main.scenario !== undefined && buildSeedSpec(from, main).schedule.length === 0;
   tally.needsFault = listPlannedFaults(main).length > 0 && !isFaultFree;
+  tally.aims = CATALOGUE[main.kind].find(({ name }) => name === main.scenario)?.aims ?? [];
   if (tally.gaveUp) return;
   if (!keepGoing && [...tally.finds.keys()].some(endsAt)) {
     await runPart(main, { from, seedsMax: Math.min(seedsMax ?? Infinity, SEEDS_AFTER_FIND_MAX) }, 1, options);

@@ -1,6 +1,7 @@
 /**
  * The state of one hunt. To the tally of any series it adds what only a hunt reports, what decides its next seed, and
- * two more conditions for a pass: some fault took effect, and the simulated seeds served.
+ * three more conditions for a pass: some fault took effect, the simulated seeds served, and a named scenario met its
+ * aims.
  */
 
 import { OUTCOMES, type TrialOutcome } from '../../history/trial-records.ts';
@@ -12,6 +13,7 @@ import { purposeOf } from '../purposes.ts';
 import type { TrialSummary } from '../summary.ts';
 import { increment, Tally } from '../tally.ts';
 import type { AgeingCoverage } from './aged/exploration.ts';
+import type { Aim } from './scenarios/aims.ts';
 import type { SeedBatch } from './seed-executor.ts';
 
 const SENTENCE_CHARS_MAX = 300;
@@ -30,6 +32,8 @@ export class HuntTally extends Tally {
 
   /** Some fault must take effect in a trial that passes. It is set if the seeds have faults to choose from. */
   needsFault = false;
+  /** Those of the scenario that the user named. */
+  aims: readonly Aim[] = [];
   /** The seeds whose trials were stopped at the end of the budget, and do not count. */
   readonly stopped: number[] = [];
   /** The seeds of simulated servers, in the order in which they began. */
@@ -170,6 +174,10 @@ export class HuntTally extends Tally {
     return new Map([...this.#idleReasons].filter(([name]) => !this.effective.has(name)));
   }
 
+  get missedAims(): string[] {
+    return this.aims.filter((aim) => !aim.isMet(this)).map(({ what }) => what);
+  }
+
   get lacksFault(): boolean {
     return this.needsFault && !this.#hasTestedFault;
   }
@@ -187,6 +195,6 @@ export class HuntTally extends Tally {
   }
 
   protected override get lacksEvidence(): boolean {
-    return super.lacksEvidence || this.lacksFault || this.hardlyServed;
+    return super.lacksEvidence || this.lacksFault || this.hardlyServed || this.missedAims.length > 0;
   }
 }

@@ -4,6 +4,7 @@ import { crashesAbruptly, isConfined } from '../../../nemesis/lookup.ts';
 import { namedSystem, workloadOf } from '../../../trial/spec/definitions.ts';
 import type { CompleteSpec } from '../../../trial/spec/schema.ts';
 import { parseSpec } from '../../../trial/spec/spec.ts';
+import { CRASH_WHEN_AGED } from '../scenarios/aims.ts';
 import { drawScenarioSpec } from '../scenarios/draw-spec.ts';
 import type { PlannedHunt } from '../scenarios/generator.ts';
 import type { Scenario, ScenarioTurn } from '../scenarios/scenario.ts';
@@ -19,6 +20,7 @@ export const aged: Scenario<ServerLoad> = {
   happens:
     'the store ages by up to 12,400 writes while one node is away; branches then crash it at each distinct change of a file, and start each quorum',
   finds: 'bugs in snapshots, compactions, catching up and recovery that need a crash at one moment',
+  aims: [CRASH_WHEN_AGED],
   needs: 'kills or power cuts, a store without roles, a workload other than locks or leases, and no --time',
   suits: ({ faults, timeMs, workloads }, target = {}) =>
     timeMs === null &&

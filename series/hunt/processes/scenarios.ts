@@ -5,6 +5,7 @@ import { pairs } from '../pairs/generator.ts';
 import type { RoundSeries } from '../rounds/context.ts';
 import { rounds } from '../rounds/generator.ts';
 import { SNAPSHOT_WRITES } from '../rounds/schedule.ts';
+import { aimAtFault } from '../scenarios/aims.ts';
 import { type FaultGenerator, firstThatFits, forSingleNode } from '../scenarios/generator.ts';
 import { HOT_KEY_LOAD, READ_MOSTLY_LOAD, SPARSE_LOAD } from '../scenarios/load.ts';
 import type { Scenario, ScenarioLoad } from '../scenarios/scenario.ts';
@@ -57,6 +58,7 @@ const blackout: Scenario = {
   name: 'blackout',
   happens: 'power cuts while clients write to many keys',
   finds: 'writes that are acknowledged before their sync',
+  aims: [aimAtFault('cut the power', dropsUnsynced)],
   // A write is acknowledged during a hanging sync only if no other is in its way.
   load: { ...VARIED_LOAD, rates: [100, 150], registerLoads: [SPARSE_LOAD] },
   faults: sequence({

@@ -8,6 +8,7 @@ import { FIGURE_8_SCENARIOS } from '../../../nemesis/faults/chase/hops.ts';
 import { blocksLinks, type FaultPredicate, freezesNodes } from '../../../nemesis/lookup.ts';
 import { pairs } from '../pairs/generator.ts';
 import type { ProcessPlan } from '../processes/plan.ts';
+import { PAIR_OF_FAULTS } from '../scenarios/aims.ts';
 import { type FaultGenerator, firstThatFits } from '../scenarios/generator.ts';
 import { hasPeers, type Scenario, type ScenarioLoad } from '../scenarios/scenario.ts';
 import { type Sequence, sequence } from '../sequences/generator.ts';
@@ -135,6 +136,7 @@ const busyPairs: ProgramScenario = {
   name: 'busy-pairs',
   happens: 'a pair of faults',
   finds: 'faults during recovery',
+  aims: [PAIR_OF_FAULTS],
   load: { ...BUSY_LOAD, clientSettings: {} },
   faults: firstThatFits(pairs, anyFaults()),
   trial: { window: PAIR_WINDOW },
@@ -144,6 +146,7 @@ const quietPairs: ProgramScenario = {
   name: 'quiet-pairs',
   happens: 'a pair of faults, with few operations',
   finds: 'what an idle leader does after a recovery',
+  aims: [PAIR_OF_FAULTS],
   suits: hasPeers,
   load: { ...QUIET_LOAD, clientSettings: { writeOnceKeys: false } },
   faults: firstThatFits(pairs, anyFaults()),

@@ -6,6 +6,7 @@
 
 import type { ProcessPlan } from '../processes/plan.ts';
 import type { HuntTarget } from '../target.ts';
+import type { Aim } from './aims.ts';
 import type { FaultGenerator } from './generator.ts';
 import type { LoadChoices } from './load.ts';
 
@@ -23,6 +24,7 @@ export interface ScenarioInfo {
   readonly finds: string;
   /** Explains why it may not suit a hunt. */
   readonly needs?: string;
+  readonly aims?: readonly Aim[];
 }
 
 export interface Scenario<Load extends ScenarioLoad = ScenarioLoad> extends ScenarioInfo {

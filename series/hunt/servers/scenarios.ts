@@ -4,6 +4,7 @@ import { blocksLinks, compactsLogs, crashesAbruptly, losesMessages, stopsCleanly
 import { aged } from '../aged/scenario.ts';
 import type { ProcessPlan } from '../processes/plan.ts';
 import type { RoundSeries } from '../rounds/context.ts';
+import { aimAtFault, aimAtShape, CRASH_AT_SITE } from '../scenarios/aims.ts';
 import { type FaultGenerator, firstThatFits } from '../scenarios/generator.ts';
 import type { Scenario } from '../scenarios/scenario.ts';
 import { onlyDelays, sequence } from '../sequences/generator.ts';
@@ -26,6 +27,7 @@ const crashes: ServerScenario = {
   happens:
     'up to ten kills and power cuts at crash sites, each as soon as the store serves again; a third are followed by another during recovery',
   finds: 'early acknowledgements, missing barriers, and bugs in recovery',
+  aims: [CRASH_AT_SITE],
   suits: allowsCrashes,
   load: CRASH_LOAD,
   faults: crashSeries(({ nodes }) => ({ crashes: nodes === 1 ? 10 : 5, choose: 'frequent', waitMs: 1000 })),
@@ -39,6 +41,7 @@ const timers: ServerScenario = {
   name: 'timers',
   happens: 'crashes under a trickle of calls, after 340 s without one; a cluster mostly waits 70 s',
   finds: 'bugs in periodic checkpoints',
+  aims: [CRASH_AT_SITE],
   isCostly: true,
   suits: mayWaitForSites,
   load: { ...CRASH_LOAD, rates: [0.3] },
@@ -53,6 +56,7 @@ const shortTimers: ServerScenario = {
   name: 'short-timers',
   happens: 'crashes of a single node under a trickle of calls, after 70 s without one',
   finds: 'bugs in periodic checkpoints',
+  aims: [CRASH_AT_SITE],
   suits: mayWaitForSites,
   load: timers.load,
   faults: crashSeries(() => ({ crashes: 8, choose: 'rare', waitMs: 70_000 })),
@@ -62,6 +66,7 @@ const largeValues: ServerScenario = {
   name: 'large-values',
   happens: 'crashes while clients write values of 60 KB, after 5 s without one',
   finds: 'bugs in flushes and in the rotation of logs',
+  aims: [CRASH_AT_SITE, aimAtShape('long values')],
   isCostly: true,
   suits: mayWaitForSites,
   load: { ...CRASH_LOAD, rates: [30], valueBytes: LARGE_VALUE_BYTES },
@@ -72,6 +77,7 @@ const compactions: ServerScenario = {
   name: 'compactions',
   happens: 'crashes during calls of `admin.compact`',
   finds: 'bugs in snapshots',
+  aims: [CRASH_AT_SITE, aimAtFault('compact a log', compactsLogs)],
   suits: (plan) => mayWaitForSites(plan) && plan.faults.some(compactsLogs),
   load: CRASH_LOAD,
   faults: crashSeries(({ nodes }) => ({ crashes: nodes === 1 ? 10 : 4, choose: 'rare', waitMs: 2000, compacts: true })),
@@ -82,6 +88,7 @@ export const cleanStops: ServerScenario = {
   name: 'clean-stops',
   happens: 'all nodes get SIGTERM, and then each in turn; kills and power cuts interrupt further stops',
   finds: 'code for closing that loses data, or is not safe in a crash',
+  aims: [aimAtFault('stop a node cleanly', stopsCleanly)],
   suits: ({ faults }) => faults.some(stopsCleanly),
   load: CRASH_LOAD,
   faults: crashSeries(({ nodes }) => ({ crashes: nodes === 1 ? 8 : 3, choose: 'closing', waitMs: 1000 })),
@@ -115,6 +122,7 @@ const largeValueRounds: ServerScenario = {
   name: 'large-value-rounds',
   happens: 'rounds in which the others take about 6 or 18 MB',
   finds: 'snapshots of a store that counts bytes',
+  aims: [aimAtShape('long values')],
   isCostly: true,
   suits: mayWaitForSites,
   load: { ...ROUND_LOAD, readPercents: [10], valueBytes: LARGE_VALUE_BYTES },
@@ -143,6 +151,7 @@ const lossyDatagrams: ServerScenario = {
   name: 'lossy-datagrams',
   happens: 'seconds of lost, duplicated and reordered datagrams, if the nodes use UDP',
   finds: 'gossip that misses or repeats an update',
+  aims: [aimAtFault('lose a datagram', losesMessages)],
   suits: (plan) => plan.faults.some(losesMessages),
   load: { ...USUAL_LOAD, clients: [6] },
   faults: rushed(
@@ -177,6 +186,7 @@ const lengths: ServerScenario = {
   name: 'lengths',
   happens: 'several kinds of fault, with keys and values of many lengths',
   finds: 'lengths that are encoded wrongly',
+  aims: [aimAtShape('long keys', 'long values')],
   load: { ...variety.load, shapes: 'lengths' },
   faults: variety.faults,
 };
@@ -202,6 +212,7 @@ const manyKeys: ServerScenario = {
   name: 'many-keys',
   happens: 'a race beside thousands of keys, and a restart at the end',
   finds: 'tables that grow wrongly',
+  aims: [aimAtShape('bulk keys')],
   isCostly: true,
   load: { ...RACE_LOAD, shapes: 'many keys' },
   faults: race.faults,
