@@ -19,6 +19,8 @@ export interface JobSignals {
   readonly closing: AbortSignal;
   /** Called when a thread or a queue's worker takes the job, which may have had to wait. */
   readonly onTaken?: () => void;
+  /** Called when the job has seen a failure, and goes on to check it. A budget then lets it finish. */
+  readonly onFailure?: () => void;
 }
 
 /** A job is one trial on this machine, or a batch of seeds on a queue. */

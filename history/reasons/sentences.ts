@@ -354,10 +354,6 @@ export const SENTENCES = {
   'extra-run-failed': ({ failure }: StringFields<'failure'>) =>
     `the store failed in a run that Ordeal added, such as a preflight or a rerun: ${failure}`,
   'machine-overloaded': ({ why }: StringFields<'why'>) => why,
-  'budget-ended': ({ seconds, command }: NumberFields<'seconds'> & StringFields<'command'>) =>
-    `the budget ended when the trial had waited ${seconds} s for the store to start or to recover; to run it to its end: ${command}`,
-  'simulation-overdue': ({ seconds, command }: NumberFields<'seconds'> & StringFields<'command'>) =>
-    `the budget ended when the simulation had run for ${seconds} s, so it may hang; to run it to its end: ${command}`,
   'cause-unchecked': () =>
     'a loss may be the expected one, but there was no time to try it with that failure’s milder fault: raise --budget',
   'aid-alone-fails': () => "the bug's aid alone fails in the same way",

@@ -1,8 +1,8 @@
 /**
  * Enforces the time budget of a hunt (a search through many seeds). No job starts after the budget, and those that
- * still run at the cutoff, a grace period later, are aborted. An aborted job is normally left out of the result. But
- * one that had overrun far more than any finished job may hide a hang, so it is reported as overdue and keeps the hunt
- * from passing.
+ * still run at the cutoff, a grace period later, are aborted and do not count. But a job that is waiting for the store
+ * may be about to show a hang. It is left to its own deadline, because only that tells a hang from a slow store.
+ * Nor is a job aborted while it checks a failure that it has seen.
  */
 
 import { abortAfter } from '../../runtime/abort-after.ts';
@@ -14,13 +14,8 @@ import type { TrialSummary } from '../summary.ts';
  * 15 s of its budget.
  */
 export const GRACE_MS = 7000;
-/**
- * A trial that tests something new may be planned to end this long after the budget. If it hangs, it is still overdue
- * at the cutoff.
- */
+/** A trial that tests something new may be planned to end this long after the budget. */
 export const UNTESTED_EXTRA_MS = 2000;
-/** A job is overdue if its overrun exceeds both `minMs` and `factor` times the longest overrun of a finished job. */
-const OVERDUE = { minMs: GRACE_MS - UNTESTED_EXTRA_MS, factor: 1.5 };
 
 /** Aborted when a hunt that begins now must stop whatever it still runs. */
 export const createCutoffSignal = (budgetMs: number | undefined): AbortSignal =>
@@ -28,49 +23,42 @@ export const createCutoffSignal = (budgetMs: number | undefined): AbortSignal =>
 
 export interface CutoffOptions<Job> {
   readonly cutoff: AbortSignal;
-  /** How long the job runs by design. */
-  plannedMs(job: Job): number;
-  /** Called for a job that was aborted at the cutoff, and was not overdue. */
+  /** Whether a job that has run for so long at the cutoff goes on to its own end. */
+  mustFinish(job: Job, ranMs: number): boolean;
+  /** Called for a job that was aborted at the cutoff, and had shown no failure. */
   onStopped(job: Job): void;
-  /**
-   * The result of a job that ran far longer beyond its planned time than any other. It may have been about to show an
-   * outage or a hang.
-   */
-  overdue(job: Job, seconds: number): TrialSummary;
 }
 
 export function withCutoff<Job>(executor: JobExecutor<Job>, options: CutoffOptions<Job>): JobExecutor<Job> {
   const { cutoff } = options;
-  let longestOverrunMs = 0;
-  const running = new Set<AbortController>();
-  const stopAll = (): void => {
-    for (const stop of running) stop.abort();
-  };
-  cutoff.addEventListener('abort', stopAll);
+  // A listener for each job would exceed the limit of listeners, and `AbortSignal.any` would leave a reference in
+  // `cutoff` for each of millions of seeds.
+  const running = new Set<() => void>();
+  cutoff.addEventListener('abort', () => {
+    for (const cutOff of running) cutOff();
+  });
 
   async function run(job: Job, { signal, closing, ...given }: JobSignals): Promise<readonly TrialSummary[]> {
-    // `AbortSignal.any` would leave a reference in `cutoff` for each of millions of seeds.
     const stop = new AbortController();
     signal.addEventListener('abort', () => stop.abort());
     let startedAt = performance.now();
-    let stoppedAt: number | undefined;
-    stop.signal.addEventListener('abort', () => {
-      stoppedAt = performance.now();
-    });
     const onTaken = (): void => {
       startedAt = performance.now();
       given.onTaken?.();
     };
-    running.add(stop);
-    const trials = await executor.run(job, { signal: stop.signal, closing, onTaken });
-    running.delete(stop);
-    const overrunMs = (stoppedAt ?? performance.now()) - startedAt - options.plannedMs(job);
-    if (trials.length > 0) longestOverrunMs = Math.max(longestOverrunMs, overrunMs);
-    if (trials.length > 0 || signal.aborted || !cutoff.aborted) return trials;
-    if (overrunMs > Math.max(OVERDUE.minMs, OVERDUE.factor * longestOverrunMs))
-      return [options.overdue(job, Math.round(overrunMs / 1000))];
-    options.onStopped(job);
-    return [];
+    let hasFailure = false;
+    const onFailure = (): void => {
+      hasFailure = true;
+      given.onFailure?.();
+    };
+    const cutOff = (): void => {
+      if (!hasFailure && !options.mustFinish(job, performance.now() - startedAt)) stop.abort();
+    };
+    running.add(cutOff);
+    const trials = await executor.run(job, { signal: stop.signal, closing, onTaken, onFailure });
+    running.delete(cutOff);
+    if (trials.length === 0 && cutoff.aborted && !signal.aborted) options.onStopped(job);
+    return trials;
   }
   return { capacity: () => (cutoff.aborted ? 0 : executor.capacity()), run };
 }

@@ -4,14 +4,13 @@
  * part also ends when processes need the rest: for a trial at full speed, or to test what the simulator has not.
  */
 
-import { because } from '../../history/reasons/reason.ts';
 import { abortAfter } from '../../runtime/abort-after.ts';
 import { SEED_MAX } from '../../runtime/draw.ts';
 import { isCounted, SIMULATOR_REFUSALS } from '../purposes.ts';
-import { summarizeWithoutVerdict, type TrialSummary } from '../summary.ts';
+import type { TrialSummary } from '../summary.ts';
 import { estimateBranchMs } from './aged/jobs.ts';
 import { GRACE_MS, withCutoff } from './budget.ts';
-import { formatSeedRerun, type Hunt, listPlannedFaults, slowPlanOf } from './hunt.ts';
+import { type Hunt, listPlannedFaults, slowPlanOf } from './hunt.ts';
 import { buildStandardTrial, STANDARD_SEED_PERIOD } from './processes/standard/seeds.ts';
 import type { SeedExecutor } from './seed-executor.ts';
 import type { HuntLimits } from './seeds.ts';
@@ -77,13 +76,8 @@ export function planSimulatorShare(
     limit(executor) {
       const limited = withCutoff(executor, {
         cutoff: handover.signal,
-        plannedMs: ({ branch }) => Math.max(hungAfterMs, estimateBranchMs(branch)),
+        mustFinish: ({ branch }, ranMs) => ranMs > Math.max(hungAfterMs, estimateBranchMs(branch)),
         onStopped: (job) => tally.noteStopped(job),
-        overdue({ from: seed }, overrunSeconds) {
-          const seconds = overrunSeconds + Math.round(hungAfterMs / 1000);
-          const reason = because('simulation-overdue', { seconds, command: formatSeedRerun(simulated, tally, seed) });
-          return summarizeWithoutVerdict({ seed, world: simulated.world }, 'unknown', reason);
-        },
       });
       const isHalfDone = (): boolean => tally.seeds >= (seeds ?? Infinity) / 2;
       return {

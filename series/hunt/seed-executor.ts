@@ -28,8 +28,6 @@ export interface SeedExecutor extends JobExecutor<SeedBatch> {
   readonly seedsPerJob: number;
   /** How long the system took to start while the hunt was planned. */
   readonly startMs?: number | undefined;
-  /** Set if the executor itself ends trials that outlast the budget, so that the hunt's cutoff does not apply. */
-  readonly hasDeadline?: boolean;
   /** Called when the hunt has no more seeds for this executor. */
   release?(): Promise<void>;
 }
@@ -37,23 +35,20 @@ export interface SeedExecutor extends JobExecutor<SeedBatch> {
 /** Judging a trial while it runs takes a thread, which saves a short trial less time than it costs. */
 const LIVE_CHECK_MIN_MS = 10_000;
 
-/** `limitMs` shortens the deadline of simulated trials. */
-export function createLocalExecutor(hunt: Hunt, runner: Runner, limitMs?: () => number): SeedExecutor {
+export function createLocalExecutor(hunt: Hunt, runner: Runner): SeedExecutor {
   const { world, examines } = hunt;
   const { hasRealTime } = traitsOf(hunt);
   return {
     seedsPerJob: 1,
     startMs: runner.startMs,
-    hasDeadline: !hasRealTime && limitMs !== undefined,
     capacity: () => runner.capacity(world),
     async run({ from: seed, learned, branch }, signals) {
       const spec = buildSeedSpec(seed, hunt, learned, branch);
-      const settings = hasRealTime
-        ? { failFast: spec.timeMs + (spec.overtimeMs ?? 0) >= LIVE_CHECK_MIN_MS }
-        : { limitMs: limitMs?.() };
+      const settings = hasRealTime ? { failFast: spec.timeMs + (spec.overtimeMs ?? 0) >= LIVE_CHECK_MIN_MS } : {};
       const trials = await runner.executor(world, { purpose: 'seed', examines, ...settings }).run(spec, signals);
       const trial = trials.at(-1);
       if (trial !== undefined && mayComeFromClients(spec, trial)) {
+        signals.onFailure?.();
         const controls = runner.executor(world, { purpose: 'control', ...settings });
         const runControl = async (other: CompleteSpec) => (await controls.run(other, signals)).at(-1);
         const judged = await retryWithSurvivingClients(spec, trial, runControl);

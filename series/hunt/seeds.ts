@@ -4,15 +4,14 @@
  * most useful seeds first. driver.ts calls this for each world of a hunt.
  */
 
-import { because } from '../../history/reasons/reason.ts';
 import { SEED_MAX } from '../../runtime/draw.ts';
 import { traitsOf } from '../../world/traits.ts';
 import { isCounted } from '../purposes.ts';
 import { type JobExecutor, runSeries, type SeriesOptions } from '../series.ts';
-import { summarizeWithoutVerdict, type TrialSummary } from '../summary.ts';
+import type { TrialSummary } from '../summary.ts';
 import { AgedJobs, estimateBranchMs } from './aged/jobs.ts';
-import { withCutoff } from './budget.ts';
-import { buildSeedSpec, formatHuntCommand, formatSeedRerun, type Hunt, slowPlanOf } from './hunt.ts';
+import { GRACE_MS, withCutoff } from './budget.ts';
+import { buildSeedSpec, type Hunt } from './hunt.ts';
 import type { HuntTally } from './hunt-tally.ts';
 import { SeedOrder } from './processes/seed-order.ts';
 import { computePlannedMs } from './processes/trial-length.ts';
@@ -39,14 +38,13 @@ export interface HuntLimits
 }
 
 export async function runSeeds(hunt: Hunt, seedExecutor: SeedExecutor, limits: HuntLimits): Promise<HuntTally> {
-  const { from, seedsMax, keepGoing = false, endsAt = () => true, tally, job, followUp, findsCanWait } = limits;
+  const { from, seedsMax, keepGoing = false, endsAt = () => true, tally, job, followUp, findsCanWait, cutoff } = limits;
   const end = Math.min(from + (seedsMax ?? Infinity), SEED_MAX + 1);
   const { hasRealTime, isDeterministic } = traitsOf(hunt);
   const { jobs, executor } = hasRealTime
     ? prioritizeSeeds(hunt, seedExecutor, end, limits)
     : { jobs: generateSimulatedJobs(hunt, from, end, seedExecutor.seedsPerJob), executor: seedExecutor };
   const isFirstPart = tally.trials === 0;
-  const cutoff = seedExecutor.hasDeadline ? undefined : limits.cutoff;
   const learning = hunt.kind === 'servers' ? withLearning(hunt, executor, job?.learned ?? NOTHING_LEARNED) : executor;
   const limited = cutoff === undefined ? learning : applyCutoff(cutoff, hunt, learning, limits);
   const firstSeeds: number[] = [];
@@ -105,27 +103,35 @@ function prioritizeSeeds(hunt: Hunt, seedExecutor: SeedExecutor, end: number, li
 }
 
 /**
- * Wraps the executor to abort its jobs at the cutoff. One that had overrun suspiciously long gets the outcome unknown.
+ * Wraps the executor to abort its jobs at the cutoff, except those that may hang although others have ended. On
+ * processes, a trial that is past its planned time is waiting for the store. A hosted node's trial takes milliseconds,
+ * unless the node loops. How long a traced trial takes is not known, so it must have taken half of the budget.
  */
 function applyCutoff(
   cutoff: AbortSignal,
   hunt: Hunt,
   executor: JobExecutor<SeedBatch>,
-  { tally }: HuntLimits,
+  { tally, budgetMs }: HuntLimits,
 ): JobExecutor<SeedBatch> {
-  const { hasRealTime } = traitsOf(hunt);
-  const code = hasRealTime ? 'budget-ended' : 'simulation-overdue';
-  return withCutoff(executor, {
-    cutoff,
-    plannedMs: ({ from, branch }) =>
-      slowPlanOf(hunt) ? computePlannedMs(buildSeedSpec(from, hunt), tally.overheadMs) + estimateBranchMs(branch) : 0,
-    onStopped: (job) => tally.noteStopped(job),
-    overdue({ from, count }, seconds) {
-      const command = count === 1 ? formatSeedRerun(hunt, tally, from) : formatHuntCommand(hunt, from, count);
-      const reason = because(code, { seconds, command });
-      return summarizeWithoutVerdict({ seed: from, world: hunt.world }, 'unknown', reason);
+  const plannedMs = ({ from, branch }: SeedBatch): number => {
+    if (hunt.kind === 'processes') return computePlannedMs(buildSeedSpec(from, hunt), tally.overheadMs);
+    return hunt.kind === 'hosted' ? 0 : (budgetMs ?? Infinity) / 2 + GRACE_MS + estimateBranchMs(branch);
+  };
+  // The tally lacks the results that wait for a lower seed.
+  let hasResult = tally.counted > 0;
+  const run: SeedExecutor['run'] = async (job, signals) => {
+    const trials = await executor.run(job, signals);
+    hasResult ||= trials.length > 0;
+    return trials;
+  };
+  return withCutoff(
+    { capacity: () => executor.capacity(), run },
+    {
+      cutoff,
+      mustFinish: (job, ranMs) => hasResult && ranMs > plannedMs(job),
+      onStopped: (job) => tally.noteStopped(job),
     },
-  });
+  );
 }
 
 /** Simulated seeds are cheap and differ widely, so a few must be broken before the rest are given up. */

@@ -45,6 +45,6 @@ export function estimateMainPhaseMs(spec: CompleteSpec, overheadMs: number): num
   );
 }
 
-/** How long a trial may run by design. Only the time beyond this can make it overdue. */
+/** How long a trial may run by design. Beyond this, it is waiting for the store. */
 export const computePlannedMs = (spec: CompleteSpec, overheadMs: number): number =>
   estimateMainPhaseMs(spec, overheadMs) + (SHAPES_SLOWDOWN - 1) * estimateShapesMs(spec, overheadMs);

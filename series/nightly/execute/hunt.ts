@@ -41,11 +41,6 @@ import { HuntFinds, keepFind, SHRINK_MS } from './hunt-finds.ts';
 const TELLING_SEEDS_MIN = 3;
 /** Time reserved for closing files after a hunt. */
 const CLEANUP_MS = 500;
-/**
- * Without servers, a simulated trial takes less than a second. It counts as hung if it runs this far past the hunt's
- * deadline.
- */
-const HANG_LIMIT_MS = 14_000;
 
 const LIMIT_NAMES = { time: 'hunt.time' };
 
@@ -89,10 +84,7 @@ export async function runHuntItem(item: HuntItem, context: ItemContext): Promise
     cutoff,
     tally,
     signal,
-    createExecutor(hunt) {
-      const limitMs = slowPlanOf(hunt) ? undefined : () => leftMs() + HANG_LIMIT_MS;
-      return context.createExecutor?.(hunt) ?? createLocalExecutor(hunt, runner, limitMs);
-    },
+    createExecutor: (hunt) => context.createExecutor?.(hunt) ?? createLocalExecutor(hunt, runner),
     keepGoing: true,
     followUp: finds.keeper,
     onTrial({ seed, world }) {

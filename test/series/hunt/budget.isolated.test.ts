@@ -1,6 +1,7 @@
 /** The order of seeds and the budget of a hunt on processes, with trials that only take virtual time. */
 
 import { expect, it, vi } from 'vitest';
+import { listMissing } from '../../../history/gaps/gap.ts';
 import { because } from '../../../history/reasons/reason.ts';
 import { createCutoffSignal } from '../../../series/hunt/budget.ts';
 import { buildSeedSpec, createHostedHunt, type Hunt } from '../../../series/hunt/hunt.ts';
@@ -8,7 +9,8 @@ import { HuntTally } from '../../../series/hunt/hunt-tally.ts';
 import { estimateMainPhaseMs } from '../../../series/hunt/processes/trial-length.ts';
 import type { SeedExecutor } from '../../../series/hunt/seed-executor.ts';
 import { runSeeds } from '../../../series/hunt/seeds.ts';
-import { summarizeWithoutVerdict } from '../../../series/summary.ts';
+import { summarizeWithoutVerdict, type TrialSummary } from '../../../series/summary.ts';
+import { buildSummary } from '../summaries.ts';
 import { hunt, huntFor, plan, useVirtualTime } from './virtual-hunt.ts';
 
 useVirtualTime();
@@ -22,7 +24,7 @@ it('seeds go first to what no passing trial has tested', async () => {
 });
 
 it('only a node that served in no trial is a gap of the hunt', async () => {
-  expect((await huntFor(null, 2)).tally.gaps.shared.silentNodes).toEqual(['n3']);
+  expect(listMissing((await huntFor(null, 2)).tally.gaps.shared, 'nodes')).toEqual(['n3']);
 });
 
 it('every seed of a range runs once', async () => {
@@ -36,11 +38,14 @@ it.each([1, 9000, 25_000, 60_000])('no trial starts that cannot end with a budge
   expect(ms).toBeLessThanOrEqual(Math.max(6000, budgetMs + 2000));
 });
 
-it('a trial that is long overdue is stopped, and the hunt does not pass', async () => {
-  const { tally, ms } = await huntFor(20_000, null, { overheadMs: (seed) => (seed === 1 ? 100_000 : 1000) });
-  expect(ms).toBe(27_000);
-  expect(tally.outcome).toBe('unknown');
-  expect(tally.brokenOrUnknown[0]?.summary).toMatch(/budget ended .* hunt .*--seed 1 --seeds 1/);
+it('a store that is slow to recover when the budget ends is not accused', async () => {
+  const { tally } = await huntFor(20_000, null, { overheadMs: (seed) => (seed === 1 ? 29_000 : 1000) });
+  expect({ outcome: tally.outcome, stopped: tally.stopped }).toEqual({ outcome: 'pass', stopped: [] });
+});
+
+it('a hunt in which no trial ends stops at the cutoff, and does not pass', async () => {
+  const { tally, ms } = await huntFor(20_000, null, { overheadMs: () => 100_000 });
+  expect({ outcome: tally.outcome, ms }).toEqual({ outcome: 'vacuous', ms: 27_000 });
 });
 
 it('the first trials allow for a slow start that planning has shown', async () => {
@@ -49,37 +54,60 @@ it('the first trials allow for a slow start that planning has shown', async () =
   expect(ms).toBeLessThanOrEqual(25_500);
 });
 
-/** Seed 1 passes at once. Seed 2 is taken after `takenMs`, and never ends. */
-async function withStuckSeed(stuck: Hunt, takenMs: number, cutoff = createCutoffSignal(60_000)): Promise<HuntTally> {
-  const run: SeedExecutor['run'] = ({ from }, { signal, onTaken }) =>
+/**
+ * Of the seeds 1 and 2, one passes at once. The other is taken after `takenMs`, and misses its deadline 100 s after the
+ * hunt began. If it is stopped before, it returns `shown`.
+ */
+async function withStuckSeed(
+  stuck: Hunt,
+  {
+    seed = 2,
+    takenMs = 0,
+    cutoff = createCutoffSignal(60_000),
+    shown = [] as TrialSummary[],
+    checksFailure = false,
+  } = {},
+): Promise<HuntTally> {
+  const run: SeedExecutor['run'] = ({ from }, { signal, onTaken, onFailure }) =>
     new Promise((resolve) => {
-      if (from === 1)
-        resolve([summarizeWithoutVerdict({ seed: 1, world: 'processes' }, 'pass', because('interrupted'))]);
+      if (from !== seed) resolve([buildSummary('pass', { seed: from })]);
+      if (checksFailure) onFailure?.();
       setTimeout(() => onTaken?.(), takenMs);
-      signal.addEventListener('abort', () => setTimeout(() => resolve([]), 6000));
+      setTimeout(() => resolve([buildSummary('violation', { seed })]), 100_000);
+      signal.addEventListener('abort', () => setTimeout(() => resolve(shown), 6000));
     });
   const limits = { from: 1, seedsMax: 2, budgetMs: 60_000, cutoff, tally: new HuntTally() };
   const ended = runSeeds(stuck, { seedsPerJob: 1, capacity: () => 2, run }, limits);
-  await vi.advanceTimersByTimeAsync(75_000);
+  await vi.advanceTimersByTimeAsync(101_000);
   return ended;
 }
 
 it.each([
-  [0, 'unknown', []],
-  [59_500, 'pass', [2]],
-])('a hunt whose stopped trial waited %i ms for a worker is %s', async (takenMs, outcome, stopped) => {
-  const tally = await withStuckSeed(hunt, takenMs);
-  expect({ outcome: tally.outcome, stopped: tally.stopped }).toEqual({ outcome, stopped });
+  [0, 'violation', []],
+  [66_000, 'pass', [2]],
+])(
+  'a hunt whose last trial began after %i ms, and has not ended at the cutoff, is %s',
+  async (takenMs, outcome, stopped) => {
+    const tally = await withStuckSeed(hunt, { takenMs });
+    expect({ outcome: tally.outcome, stopped: tally.stopped }).toEqual({ outcome, stopped });
+  },
+);
+
+it('a contradiction counts, although the budget stopped its trial', async () => {
+  const shown = [buildSummary('violation', { seed: 2 })];
+  expect([...(await withStuckSeed(hunt, { takenMs: 66_000, shown })).finds.keys()]).toEqual(shown);
 });
 
-it('a simulation that hangs is stopped, and the hunt does not pass', async () => {
-  const tally = await withStuckSeed(createHostedHunt({}, [], 1000), 0);
-  expect(tally.outcome).toBe('unknown');
-  expect(tally.brokenOrUnknown[0]?.summary).toMatch(/simulation had run for 67 s.*--seed 2 --seeds 1/);
+it('the budget does not stop the check of a failure', async () => {
+  expect((await withStuckSeed(hunt, { takenMs: 66_000, checksFailure: true })).outcome).toBe('violation');
+});
+
+it.each([1, 2])('a hosted node that hangs in seed %i runs until its own limit', async (seed) => {
+  expect((await withStuckSeed(createHostedHunt({}, [], 1000), { seed })).outcome).toBe('violation');
 });
 
 it('no trial begins after the cutoff', async () => {
-  const tally = await withStuckSeed(hunt, 0, AbortSignal.abort());
+  const tally = await withStuckSeed(hunt, { cutoff: AbortSignal.abort() });
   expect({ outcome: tally.outcome, trials: tally.trials }).toEqual({ outcome: 'vacuous', trials: 0 });
 });
 

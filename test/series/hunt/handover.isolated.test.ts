@@ -4,6 +4,7 @@ import { runHunt } from '../../../series/hunt/driver.ts';
 import type { Hunt } from '../../../series/hunt/hunt.ts';
 import { HuntTally } from '../../../series/hunt/hunt-tally.ts';
 import type { SeedExecutor } from '../../../series/hunt/seed-executor.ts';
+import type { TrialSummary } from '../../../series/summary.ts';
 import { buildSummary } from '../summaries.ts';
 
 const BUDGET_MS = 600_000;
@@ -35,8 +36,13 @@ async function huntWithSecondSeed(runSecond: SeedExecutor['run']) {
   return tally.outcome;
 }
 
-it('a hunt does not pass after a simulated seed that hung until processes took over', async () => {
-  expect(await huntWithSecondSeed((_, { signal }) => once(signal, 'abort').then(() => []))).toBe('unknown');
+it('a simulated seed that hangs until processes take over runs until its own limit', async () => {
+  const hang: SeedExecutor['run'] = (_, { signal }) =>
+    Promise.race([
+      once(signal, 'abort').then(() => []),
+      new Promise<TrialSummary[]>((resolve) => setTimeout(resolve, BUDGET_MS, [buildSummary('broken', { seed: 2 })])),
+    ]);
+  expect(await huntWithSecondSeed(hang)).toBe('broken');
 });
 
 it.each([

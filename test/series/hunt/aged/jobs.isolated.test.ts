@@ -93,7 +93,7 @@ describe('a hunt with an aged store', () => {
     expect(await countSeedsAmongFirstJobs(120_000)).toBeGreaterThan(await countSeedsAmongFirstJobs(600_000));
   });
 
-  it('stops a long branch at the cutoff, without calling it overdue or its seed stopped', async () => {
+  it('stops a long branch at the cutoff, without calling its seed stopped', async () => {
     const limits = { seedsMax: 1, budgetMs: 1000, cutoff: createCutoffSignal(1000) };
     const { tally, jobs } = await huntThrough(ALONE, { ...limits, msOf: (position) => (position < 3 ? 100 : 60_000) });
     expect(jobs).toHaveLength(4);
