@@ -30,6 +30,10 @@ export const GAPS = {
     'no fault was recorded',
     isImported ? 'record a history under faults' : 'use --faults, with a command or hooks such as kill and restart',
   ],
+  'clients-keep-state': () => [
+    'no aged store was crashed, because the clients failed once they had started again',
+    'keep what the system file must remember in the store or in a file, and not in a variable',
+  ],
   'exclusion-unchecked': () => [
     'exclusion was not checked, only the tokens',
     'state how long a hold lasts, with holdMs or --hold-time',
@@ -60,10 +64,6 @@ export const GAPS = {
   'no-checkpoint': () => [
     'no checkpoint was tested, because the store only appended to its files',
     'lower its thresholds, or make admin.compact start one',
-  ],
-  'clients-keep-state': () => [
-    'no aged store was crashed, because the clients failed once they had started again',
-    'keep what the system file must remember in the store or in a file, and not in a variable',
   ],
   workloads: ({ list, first }: Missing) => [
     `untested workloads: ${list}`,

@@ -6,10 +6,13 @@ import { modelTraits } from '../../checker/models/registry.ts';
 import type { Coverage } from '../../checker/verdict.ts';
 import { createGap, decodeGaps, expecting, findGaps, type Gap } from '../../history/gaps/gap.ts';
 import { INDEPENDENT_NODES, NO_PEER_CONNECTED } from '../../history/reasons/peers.ts';
+import { crashesOnly, dropsUnsynced, findBuiltInFault } from '../../nemesis/lookup.ts';
 import { joinWithAnd, pluralize } from '../../runtime/text.ts';
 
 /** It is a gap if less than this share of the requested operations was sent. */
 const SHARE_MIN = 0.5;
+const KILL = findBuiltInFault(crashesOnly).name;
+const POWER = findBuiltInFault(dropsUnsynced).name;
 
 export function describeCoverage(
   {
@@ -58,11 +61,11 @@ export function listCoverageGaps(coverage: Coverage, nodeCount: number, model: s
   const hasState = traits.holds !== 'nothing';
   const planned = [
     ...decodeGaps([...(coverage.allowedGaps ?? []), ...(coverage.platformGaps ?? [])], coverage.codedGaps),
-    hasState && !impossible.includes('restart') && expecting('faults', [['kill', 'no node restarted']]),
-    hasState && !impossible.includes('power-loss') && expecting('faults', [['power', 'unsynced data was not dropped']]),
+    hasState && !impossible.includes('restart') && expecting('faults', [[KILL, 'no node restarted']]),
+    hasState && !impossible.includes('power-loss') && expecting('faults', [[POWER, 'unsynced data was not dropped']]),
     expecting(
       'faults',
-      sparedRoles.map((role) => `kill:${role}`),
+      sparedRoles.map((role) => `${KILL}:${role}`),
     ),
     hasState && peersConnected === false && expecting('links', ['a connection']),
     peersConnected === true &&
@@ -84,7 +87,7 @@ export function listCoverageGaps(coverage: Coverage, nodeCount: number, model: s
     traits.finalReads !== 'none' && coverage.keysRead === 0 && createGap('nothing-read'),
   ];
   return findGaps(planned, {
-    faults: [...(coverage.restarts > 0 ? ['kill'] : []), ...(coverage.unsyncedDropped ? ['power'] : [])],
+    faults: [...(coverage.restarts > 0 ? [KILL] : []), ...(coverage.unsyncedDropped ? [POWER] : [])],
   });
 }
 

@@ -175,7 +175,7 @@ export const PROPERTIES = {
 
   'a program that fails in the simulator passes only by a hunt that says it was not simulated'(run) {
     if (!passed(run) || !run.truth.notes.has('noticed the simulator')) return null;
-    const isAdmitted = listsGap(run, 'not simulated') || run.out.includes('"unsimulated"');
+    const isAdmitted = listsGap(run, 'simulator (') || run.out.includes('"unsimulated"');
     return !isHindered(run) && isAdmitted ? null : 'it did not work there';
   },
 
@@ -221,7 +221,7 @@ export const PROPERTIES = {
     const cutShort = stored.flatMap(({ faults }) => pausesEndedByKill(faults));
     const isUnfelt = (fault: string): boolean => !wasFelt(truth, fault) && !cutShort.some(({ kind }) => kind === fault);
     // A rerun does not need a fault that its failure did not have, but must say so.
-    const needed = attempt.faults?.filter((fault) => !listsGap(run, `${fault} had no effect, as in the recorded`));
+    const needed = attempt.faults?.filter((fault) => !listsGap(run, `${fault} (as in the recorded`));
     const unfelt = passed(run) ? needed?.find(isUnfelt) : undefined;
     if (unfelt !== undefined) return `${unfelt} was asked for, and no node felt it`;
     // A trial that ends early may not restart or resume its nodes, which then cannot write down what they felt.

@@ -18,7 +18,7 @@ it('a hunt keeps a violation that only its planning saw', async () => {
 it('a hunt names its system, and the workloads and client methods that it did not test', async () => {
   const { out } = await ordealInProcess(lapsingProject('none'), ...HUNT, '--workload', 'register', '--verbose');
   expect(out).toMatch(/^.* Tested: \.\/store\.mjs\.\n/);
-  expect(out).toMatch(/Untested methods: .*inc, submit\./);
+  expect(out).toMatch(/Untested methods: .*inc, submit/);
   expect(out).toContain('Untested workloads: counter, jobs');
 });
 

@@ -49,12 +49,12 @@ it('every node keeps a client that writes', async () => {
 });
 
 it('a sound trial has no gaps of nodes, writes or rate', async () => {
-  expect(await gapsOf('none')).toMatch(/^pass: no failover was seen/);
+  expect(await gapsOf('none')).toMatch(/^pass: untested faults: [^;]*; untested methods: [^;]*; no failover was seen$/);
 });
 
 it('the gaps name the nodes that never answered, and the rate that was reached', async () => {
   expect(await gapsOf('deaf', { clients: 12, ratePerSecond: 3000 })).toMatch(
-    /^pass: no client was served through n2 and n3 .*; the load was light, with [\d,]+ of 6,000 planned/,
+    /^pass: .*no client was served through n2, n3 .*; the load was light, with [\d,]+ of 6,000 planned/,
   );
 });
 
@@ -66,7 +66,7 @@ it('a vacuous trial first names the nodes that never answered', async () => {
 
 it('nodes that never replicate keep a weak promise, and the gaps say so', async () => {
   expect(await gapsOf('islands', { expect: 'read-your-writes', keys: 1, recoveryMs: 100 })).toMatch(
-    /^pass: not seen between the nodes: a read of another node's write/,
+    /^pass: .*not seen between the nodes: a read of another node's write/,
   );
 });
 

@@ -56,7 +56,10 @@ describe('deletes', () => {
   it('that all failed are a gap of a small trial, and make a larger one vacuous', () => {
     const reasons = [because('kind-never-succeeded', { name: 'delete', count: 3, cause: '' })];
     const sorted = (ok: number) => classifyGaps(reasons, parseSpec({ seed: 1 }), null, { load: { ok } } as Coverage);
-    expect(sorted(30)).toEqual({ vacuous: [], allowed: [expect.objectContaining({ code: 'no-delete' })] });
+    expect(sorted(30)).toEqual({
+      vacuous: [],
+      allowed: [expect.objectContaining({ missing: { delete: 'too few operations' } })],
+    });
     expect(sorted(300)).toEqual({ vacuous: reasons, allowed: [] });
   });
 

@@ -89,7 +89,6 @@ function renderPass(data: TrialData): Content {
 export function renderGaps(data: TrialData): Content {
   const { statistics, coverage, model, reasons } = data.verdict;
   const isImported = isImportedHistory(data.trial);
-  const effective = data.faults.filter(({ tookEffect }) => tookEffect).map(({ kind }) => kind);
   const gaps = [
     ...(coverage === undefined ? [] : listCoverageGaps(coverage, data.trial.nodes.length, model)),
     statistics.overlappingPairs === 0 && createGap('no-overlap'),
@@ -100,7 +99,7 @@ export function renderGaps(data: TrialData): Content {
     ),
   ];
   const notes = isImported && reasons.length > 0 ? html`<b>Note:</b> ${reasons.join('; ')}.` : null;
-  return [renderParagraph(notes, 'meaning'), renderRankedGaps(findGaps(gaps, { effects: effective }))];
+  return [renderParagraph(notes, 'meaning'), renderRankedGaps(findGaps(gaps))];
 }
 
 function renderUnknown(data: TrialData): Content {

@@ -42,8 +42,7 @@ it('a pass names a fault that stopped nothing, and one that met no election', as
   const mistyped = { kind: 'message-type', at: 2500 * MS, durationNs: MS, asked: { action: 'lose', type: 'Append' } };
   const { verdict } = await simulate({ action: 'hold', type: 'append', afterElection: true }, [mistyped]);
   expect(verdict.coverage?.allowedGaps).toEqual([
-    'a message-type fault for "append" met no election',
-    'a message-type fault for "Append" stopped no message',
+    expect.stringContaining('for "append" (it met no election), message-type for "Append" (it stopped no message)'),
   ]);
 });
 

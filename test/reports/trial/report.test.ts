@@ -82,7 +82,7 @@ describe('a report', () => {
 
   test('has a first screen for each outcome that says what is known and what is not', async () => {
     const expected: readonly (readonly [() => Promise<TrialData>, readonly string[]])[] = [
-      [passing, ['What was tested', 'Not tested:', '1 fault showed no effect']],
+      [passing, ['What was tested', 'Not tested:', 'Faults that missed their effect']],
       [unknown, ['What could not be decided', 'k3', 'out of memory', '10 of 12 keys were checked completely']],
       [vacuous, ['no two operations on one key overlapped', 'What to do']],
       [broken, ['What failed', 'EMFILE', 'Its last lines', 'without a violation']],

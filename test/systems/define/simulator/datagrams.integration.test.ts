@@ -39,7 +39,9 @@ it.skipIf(await lacksPtrace())('datagrams prove faults, are recorded, and stay i
 
   expect(verdict).toMatchObject({ outcome: 'pass', reasons: [] });
   expect(new Set(faults.filter(({ tookEffect }) => tookEffect).map(({ kind }) => kind))).toEqual(new Set(kinds));
-  expect(verdict.coverage?.allowedGaps).toEqual([expect.stringContaining(`dropped: 2 (127.0.0.1:${outside})`)]);
+  expect(verdict.coverage?.allowedGaps).toEqual([
+    expect.stringContaining(`dropped 2 datagrams to 127.0.0.1:${outside})`),
+  ]);
   const { sends, receives } = indexEvents(io ?? { events: [], total: 0 });
   const datagrams = sends.filter(({ datagramTo }) => datagramTo !== undefined);
   const arrived = datagrams.filter((send) => receives.has(send));
