@@ -91,7 +91,7 @@ export function whyInconclusive(trial: TrialSummary, failure: EvidenceRule | nul
   if (trial.differences !== undefined && !failure.mayFaultsDiffer) return summary;
   // A store may be fixed by refusing the data that it mishandled.
   if (trial.refusedShapes !== undefined && !trial.areShapesRefused)
-    return `unlike the failure, it had ${trial.refusedShapes}`;
+    return `unlike the failure, it lacked ${trial.refusedShapes}`;
   const missing = failure.methods?.find((method) => !trial.methods?.succeeded.includes(method));
   return missing === undefined ? null : `the failure needs ${missing}, which no longer succeeds`;
 }

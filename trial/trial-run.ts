@@ -24,7 +24,6 @@ import { type DriveResult, Driver, type TrialProgress } from './phases/driver.ts
 import type { SeparatePreflight } from './phases/preflight.ts';
 import { PollRecord, toRecordedEvent } from './polls.ts';
 import type { ReplDriver } from './repl/driver.ts';
-import { summarizeShapes } from './shapes/summary.ts';
 import { systemOf, workloadOf } from './spec/definitions.ts';
 import type { CompleteSpec } from './spec/schema.ts';
 import { requireSupportedScript } from './spec/script.ts';
@@ -268,9 +267,7 @@ export class TrialRun {
       unconnected,
       obstacles: this.#obstacles,
     });
-    const shaped = verdict.outcome === 'violation' ? drive?.shaped : undefined;
-    const shapes = shaped && summarizeShapes(verdict, operations, shaped);
-    return maskVerdict({ ...verdict, ...(shapes && { shapes }) });
+    return maskVerdict(verdict);
   }
 
   #createDriverRecorder(): DriverRecorder {

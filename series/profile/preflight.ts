@@ -18,10 +18,19 @@ import type { TraceEvent } from '../../world/simulator/trace.ts';
 /** The fields of the preflight that this trial needs. Null if it has its own, or the built-in cluster needs none. */
 export function selectPreflightFields(spec: CompleteSpec) {
   if (spec.onlyPreflight || trialTraits(spec).startsFaultFree || systemOf(spec).selfTest !== undefined) return null;
-  const { environment, startMs, recoveryMs, deletes, shapes, valueBytes } = spec;
+  const { environment, startMs, recoveryMs, systemRecoveryMs, deletes, shapes, valueBytes } = spec;
   const faultFree = { seed: 0, world: 'simulator', faults: [], check: { invariants: false }, onlyPreflight: true };
   const data = shapesOf(spec) && { shapes, valueBytes };
-  return { ...selectTestedFields(spec), environment, startMs, recoveryMs, deletes, ...data, ...faultFree };
+  return {
+    ...selectTestedFields(spec),
+    environment,
+    startMs,
+    recoveryMs,
+    systemRecoveryMs,
+    deletes,
+    ...data,
+    ...faultFree,
+  };
 }
 
 /** For a single trial in this thread. A runner shares one preflight among its trials (profiles.ts). */

@@ -102,7 +102,7 @@ export async function decideRecurrence(failure: RecordedFailure, options: Recurr
     const refused = runs.find(({ areShapesRefused }) => areShapesRefused)?.refusedShapes;
     const why = [
       certainty,
-      refused && `the store refused some data, so the reruns had ${refused}`,
+      refused && `the store refused some data, so the reruns lacked ${refused}`,
       failure.spec.original && 'the original trial no longer fails either',
     ];
     return { ...details, answer: 'gone', outcome: 'pass', why: why.filter(Boolean).join('; ') };

@@ -5,6 +5,7 @@
  */
 
 import { listReads, rangeOf } from '../../history/declarations/keys-and-values.ts';
+import { storesValue } from '../../history/declarations/questions.ts';
 import { MS } from '../../history/time-units.ts';
 import { pluralize } from '../../runtime/text.ts';
 import type { ClientAnswer } from '../../systems/running-system.ts';
@@ -87,7 +88,7 @@ export class BulkKeys {
     const keyCount = this.result.written + this.#otherKeys.length + clients.changedKeys.size;
     const lengths = describeLengths(clients.shaped?.encoding.lengthsOf(failed.invocation.key) ?? {});
     // Only a write that fails shows how many keys fit.
-    const found = { keyCount: failed.invocation.f === 'write' ? keyCount : Math.ceil(keyCount / 2) };
+    const found = { keyCount: storesValue(failed.invocation) ? keyCount : Math.ceil(keyCount / 2) };
     const hint = suggestLimits(spec, [...lengths, `${pluralize(keyCount, 'key')} in the store`], found);
     return { clientMismatch: buildMismatch(this.#trial, failed, undefined, hint) };
   }

@@ -1,6 +1,6 @@
 /** Tells a violation's reader what the history does not: how long the keys and values were, and how many. */
 
-import type { SentShapes, Verdict } from '../../checker/verdict.ts';
+import type { Anomaly, SentShapes } from '../../checker/verdict.ts';
 import { keysOf, listWrites } from '../../history/declarations/keys-and-values.ts';
 import type { Operation } from '../../history/operation.ts';
 import { formatCount } from '../../runtime/text.ts';
@@ -17,16 +17,16 @@ export function describeUnsentShapes({ refusedLengths = {}, shaped }: DriveResul
   const describe = (what: string, bytes: number | undefined): string[] =>
     bytes === undefined
       ? []
-      : [`no ${bytes ? `${what} over ${formatCount(bytes)} bytes` : `long ${what}`} (the client said NotDone)`];
+      : [`${bytes ? `${what} over ${formatCount(bytes)} bytes` : `long ${what}`} (the client said NotDone)`];
   return [
     ...describe('keys', refusedLengths.keyBytes),
     ...describe('values', refusedLengths.valueBytes),
-    ...(unwritten > 0 ? [`only ${formatCount(written)} bulk keys (the store took no more in time)`] : []),
+    ...(unwritten > 0 ? [`more than ${formatCount(written)} bulk keys (the store took no more in time)`] : []),
   ];
 }
 
 export function summarizeShapes(
-  { anomalies }: Verdict,
+  anomalies: readonly Anomaly[],
   operations: readonly Operation[],
   { encoding, bulk }: ShapeFindings,
 ): SentShapes | undefined {

@@ -1,5 +1,5 @@
 /**
- * Derives a trial's outcome from all its evidence; `PRECEDENCE` holds the rules. The outcomes are:
+ * Derives a trial's outcome from all its evidence; `DISTRUST` and `CAUSES` hold the rules. The outcomes are:
  * - violation: the store did something wrong.
  * - broken: the test itself failed, for example through a bug in the client.
  * - unknown: the trial or the checker did not finish.
@@ -32,6 +32,7 @@ import { resolveOperations } from '../../workload/registry.ts';
 import type { RefusedCall } from '../../world/refused-call.ts';
 import type { InvariantViolation } from '../../world/simulator/watch.ts';
 import type { DriveResult } from '../phases/driver.ts';
+import { summarizeShapes } from '../shapes/summary.ts';
 import { systemOf, workloadOf } from '../spec/definitions.ts';
 import { lacksHoldTime } from '../spec/hold-time.ts';
 import type { CompleteSpec } from '../spec/schema.ts';
@@ -108,97 +109,81 @@ interface Assessment extends TrialEvidence {
 
 type Reasons = readonly (Reason | string)[];
 
-/**
- * The outcome 'untrusted' becomes 'broken', and discards all anomalies. `applies` returns a falsy value, or the reasons
- * for the outcome. So `condition && []` is a rule that adds no reason of its own.
- */
-interface Rule {
-  readonly outcome: TrialOutcome | 'untrusted';
-  readonly applies: (assessment: Assessment) => Reasons | false | undefined;
-}
+/** Returns a falsy value, or the reasons for an outcome. `condition && []` adds no reason to the checker's own. */
+type Cause = (assessment: Assessment) => Reasons | false | undefined;
 
-/** The first rule that applies decides; if none does, the trial passes. The checker's own reasons are added later. */
-const PRECEDENCE: readonly Rule[] = [
+/** These make the recorded answers worthless, so the trial is broken, and its anomalies are discarded. */
+const DISTRUST: readonly Cause[] = [
   // Nodes and clients may fail on a full disk before Ordeal notices it, so the order of the failures does not count.
-  { outcome: 'untrusted', applies: (assessment) => whyHistoryUnreliable(assessment, reportsFullDisk) },
+  (assessment) => whyHistoryUnreliable(assessment, reportsFullDisk),
   // A client that never passed the preflight can make any store look wrong.
-  {
-    outcome: 'untrusted',
-    applies: (assessment) => assessment.drive?.servingNodeCounts === undefined && whyPreflightFailed(assessment),
-  },
-  { outcome: 'untrusted', applies: (assessment) => whyHistoryUnreliable(assessment, spoilsHistory) },
-  { outcome: 'untrusted', applies: whyHarnessStalled },
-  { outcome: 'violation', applies: ({ found, judged }) => (found.length > 0 || judged.outcome === 'violation') && [] },
-  { outcome: 'untrusted', applies: whyPreflightFailed },
-  { outcome: 'broken', applies: ({ failures }) => failures.length > 0 && failures.map(({ reason }) => reason) },
-  {
-    outcome: 'broken',
-    applies: ({ drive, spec }) => drive?.neverServed && trialTraits(spec).startsFaultFree && [because('never-served')],
-  },
-  { outcome: 'broken', applies: ({ doubt }) => doubt?.code === 'healing-unproved' && [doubt] },
-  { outcome: 'broken', applies: ({ doubt }) => doubt?.code === 'client-threw' && [doubt] },
-  { outcome: 'broken', applies: ({ judged }) => judged.outcome === 'broken' && [] },
-  // The cluster served only after the world's own faults had stopped.
-  { outcome: 'vacuous', applies: ({ drive }) => drive?.neverServed && [because('start-too-harsh')] },
-  { outcome: 'unknown', applies: ({ interrupted }) => interrupted && [because('interrupted')] },
-  {
-    outcome: 'unknown',
-    applies: ({ drive }) => (drive?.abandoned || drive?.stoppedEarly === 'contradiction') && [because('ended-early')],
-  },
-  // A store may refuse damaged files. Any other failure to serve is not lawful, even if the store may not be to blame.
-  { outcome: 'unknown', applies: ({ doubt }) => doubt && doubt.code !== 'damage-stopped-service' && [doubt] },
-  { outcome: 'unknown', applies: whyNeverServed },
-  { outcome: 'unknown', applies: whyOutageUnconfirmed },
-  { outcome: 'unknown', applies: whyClientCrashed },
-  { outcome: 'unknown', applies: whyCommitSuspect },
-  { outcome: 'unknown', applies: whyRenewalHung },
-  { outcome: 'unknown', applies: whyClosingFailed },
-  // This follows the trial's own trouble, which must be on record when a longer search decides the history.
-  {
-    outcome: 'unknown',
-    applies: ({ judged, doubt }) =>
-      judged.outcome === 'unknown' && hasReason(judged, ...UNDECIDED_CODES) && (doubt ? [doubt] : []),
-  },
-  { outcome: 'vacuous', applies: ({ spec }) => spec.idle && [because('no-operations')] },
-  { outcome: 'vacuous', applies: ({ doubt }) => doubt && [doubt] },
-  { outcome: 'unknown', applies: ({ judged }) => judged.outcome === 'unknown' && [] },
-  {
-    outcome: 'vacuous',
-    applies: ({ judged, gaps }) => judged.outcome === 'vacuous' && (rejectsNothing(judged) ? gaps.vacuous : []),
-  },
-  {
-    outcome: 'vacuous',
-    applies: (assessment) =>
-      assessment.gaps.vacuous.length > 0 && [...explainSilentNodes(assessment), ...assessment.gaps.vacuous],
-  },
+  (assessment) => assessment.drive?.servingNodeCounts === undefined && whyPreflightFailed(assessment),
+  (assessment) => whyHistoryUnreliable(assessment, spoilsHistory),
+  whyHarnessStalled,
 ];
+
+/** Otherwise the first outcome that has a cause is the trial's. Without any, it passes. */
+const CAUSES: { readonly [outcome in Exclude<TrialOutcome, 'pass'>]: readonly Cause[] } = {
+  violation: [({ found, judged }) => (found.length > 0 || judged.outcome === 'violation') && []],
+  broken: [
+    whyPreflightFailed,
+    ({ failures }) => failures.length > 0 && failures.map(({ reason }) => reason),
+    ({ drive, spec }) => drive?.neverServed && trialTraits(spec).startsFaultFree && [because('never-served')],
+    ({ doubt }) => (doubt?.code === 'healing-unproved' || doubt?.code === 'client-threw') && [doubt],
+    ({ judged }) => judged.outcome === 'broken' && [],
+  ],
+  unknown: [
+    ({ interrupted }) => interrupted && [because('interrupted')],
+    ({ drive }) => (drive?.abandoned || drive?.stoppedEarly === 'contradiction') && [because('ended-early')],
+    ({ doubt }) => doubt && !isAboutDamage(doubt) && [doubt],
+    whyNeverServed,
+    whyOutageUnconfirmed,
+    whyClientCrashed,
+    whyCommitSuspect,
+    whyRenewalHung,
+    whyClosingFailed,
+    whyUndecided,
+  ],
+  vacuous: [
+    // The cluster served only after the world's own faults had stopped.
+    ({ drive }) => drive?.neverServed && [because('start-too-harsh')],
+    ({ spec }) => spec.idle && [because('no-operations')],
+    ({ doubt }) => doubt && [doubt],
+    ({ judged, gaps }) => judged.outcome === 'vacuous' && (rejectsNothing(judged) ? gaps.vacuous : []),
+    (assessment) =>
+      assessment.gaps.vacuous.length > 0 && [...explainSilentNodes(assessment), ...assessment.gaps.vacuous],
+  ],
+};
+
+/** A store may refuse damaged files. Any other failure to serve is not lawful, even if the store may not be to blame. */
+const isAboutDamage = ({ code }: Reason): boolean => code === 'damage-stopped-service';
 
 export function conclude(evidence: TrialEvidence): Verdict {
   const anomalies = evidence.anomalies.filter((anomaly) => !isSanitizerReport(anomaly));
   const workload = workloadOf(evidence.spec);
   const ownTraits = resolveOperations(workload);
   const operations = evidence.operations.map((operation) => attachTraits(operation, ownTraits));
-  const verdict = applyPrecedence({ ...evidence, operations, anomalies });
+  const verdict = findOutcome({ ...evidence, operations, anomalies });
   const declared = { ...verdict, ...(workload.operations && { declarations: workload.operations }) };
   return addSanitizerReports(declared, evidence.anomalies.filter(isSanitizerReport));
 }
 
-function applyPrecedence(evidence: TrialEvidence): Verdict {
+function findOutcome(evidence: TrialEvidence): Verdict {
   const assessment = assessEvidence(evidence);
-  for (const { outcome, applies } of PRECEDENCE) {
-    const ruleReasons = applies(assessment);
-    if (!ruleReasons) continue;
-    const refusals = explainRefusals(
-      evidence.refusals ?? [],
-      outcome === 'untrusted' ? 'broken' : outcome,
-      assessment.found,
-    );
-    const reasons = hasReason(buildVerdictReasons(ruleReasons), 'program-unfit')
-      ? ruleReasons
-      : [...ruleReasons, ...refusals, ...(assessment.obstacles ?? []), ...noteCrashOfClients(assessment)];
-    return outcome === 'untrusted'
-      ? buildUntrustedVerdict(assessment, reasons)
-      : buildVerdict(assessment, outcome, reasons);
+  const explain = (outcome: TrialOutcome, causes: readonly Cause[]): Reasons | undefined => {
+    const reasons = causes
+      .values()
+      .map((cause) => cause(assessment) || undefined)
+      .find(Boolean);
+    if (reasons === undefined || hasReason(buildVerdictReasons(reasons), 'program-unfit')) return reasons;
+    const refusals = explainRefusals(evidence.refusals ?? [], outcome, assessment.found);
+    return [...reasons, ...refusals, ...(assessment.obstacles ?? []), ...noteCrashOfClients(assessment)];
+  };
+  const distrust = explain('broken', DISTRUST);
+  if (distrust !== undefined) return buildUntrustedVerdict(assessment, distrust);
+  for (const outcome of ['violation', 'broken', 'unknown', 'vacuous'] as const) {
+    const reasons = explain(outcome, CAUSES[outcome]);
+    if (reasons !== undefined) return buildVerdict(assessment, outcome, reasons);
   }
   return buildVerdict(assessment, 'pass', []);
 }
@@ -282,6 +267,12 @@ function whyRenewalHung({ operations, faults }: Assessment): Reasons | false {
   return hasHung && !lacksRefusal(operations) && [because('renewal-unanswered')];
 }
 
+/** Without a search that gave up, the checker only lacks the final reads. Damage explains that. */
+function whyUndecided({ judged, doubt }: Assessment): Reasons | false {
+  if (judged.outcome !== 'unknown') return false;
+  return doubt === undefined ? [] : hasReason(judged, ...UNDECIDED_CODES) && [doubt];
+}
+
 function whyClosingFailed({ faults, operations }: Assessment): Reasons | undefined {
   const trouble = findClosingTrouble(faults, operations);
   return trouble && [trouble];
@@ -325,6 +316,7 @@ function buildVerdict(assessment: Assessment, outcome: TrialOutcome, reasons: Re
   const clues = (assessment.clues ?? []).filter((clue) => outcome === 'violation' || isAboutCommits(clue));
   const hint = outcome === 'vacuous' && coverage?.peersConnected === false ? [NO_PEER_CONNECTED] : [];
   const allowedGaps = outcome === 'pass' || outcome === 'vacuous' ? gaps.allowed : [];
+  const shapes = outcome === 'violation' && drive?.shaped && summarizeShapes(found, operations, drive.shaped);
   const figures = drive === null ? undefined : computeFigures(operations, drive, judged.model);
   return {
     ...judged,
@@ -335,6 +327,8 @@ function buildVerdict(assessment: Assessment, outcome: TrialOutcome, reasons: Re
     ...(coverage !== undefined && { coverage: addAllowedGaps(coverage, allowedGaps) }),
     ...(figures !== undefined && { figures }),
     ...(clues.length > 0 && { clues }),
+    ...(outcome !== 'violation' && drive?.clientMismatch && { misunderstanding: drive.clientMismatch }),
+    ...(shapes && { shapes }),
   };
 }
 

@@ -4,8 +4,7 @@
  */
 
 import type { Blame, CrossWorldResult, Verdict } from '../../checker/verdict.ts';
-import { buildVerdictReasons, hasReason, type Reason, reasonsOf } from '../../history/reasons/reason.ts';
-import { UNDECIDED_CODES } from './conclude.ts';
+import { buildVerdictReasons, type Reason, reasonsOf } from '../../history/reasons/reason.ts';
 
 /** What later runs have shown. */
 export interface Revision {
@@ -23,22 +22,9 @@ export interface Revision {
 
 type Changes = Partial<Omit<Verdict, 'outcome'>> & { readonly outcome?: 'unknown' };
 
-/**
- * Whether a doubt would change this verdict. A series can pass beside a vacuous trial. And judging the record again may
- * decide an undecided history, and must then find the doubt.
- */
-const mayLeadToPass = (verdict: Verdict): boolean =>
-  verdict.outcome === 'unknown'
-    ? hasReason(verdict, ...UNDECIDED_CODES)
-    : ['pass', 'vacuous'].includes(verdict.outcome);
-
-function preventPass(verdict: Verdict, doubt: Reason | undefined): Changes | false {
-  if (doubt === undefined || !mayLeadToPass(verdict)) return false;
-  return {
-    outcome: 'unknown',
-    ...buildVerdictReasons(verdict.outcome === 'unknown' ? [...reasonsOf(verdict), doubt] : [doubt]),
-  };
-}
+/** A series can pass beside a vacuous trial, so a doubt changes that too. */
+const preventPass = ({ outcome }: Verdict, doubt: Reason | undefined): Changes | false | undefined =>
+  doubt && (outcome === 'pass' || outcome === 'vacuous') && { outcome: 'unknown', ...buildVerdictReasons([doubt]) };
 
 /** Each rule returns its changes, or a falsy value if it does not apply. */
 const REVISIONS: readonly ((verdict: Verdict, revision: Revision) => Changes | false | null | undefined)[] = [
