@@ -87,7 +87,7 @@ const SERIES_LAYERS: readonly (readonly [name: string, parts: readonly string[]]
   ['records', ['identity/', 'observed/', 'stacks/', 'debug/', 'run-data.ts', 'schedules.ts', 'night-result.ts']],
   ['summary', ['summary.ts', 'describe-failure.ts', 'fatal-end.ts']],
   ['tally', ['tally.ts', 'purposes.ts', 'evidence.ts', 'set-aside.ts', 'coverage-gaps.ts', 'series.ts']],
-  ['executors', ['executors/', 'held-files.ts', 'import-bundle.ts', 'machine-load.ts']],
+  ['executors', ['executors/', 'profile/', 'held-files.ts', 'import-bundle.ts', 'machine-load.ts']],
   ['runner', ['runner.ts', 'confirm/', 'overload.ts', 'retry-vacuous.ts', 'slow-trials.ts']],
   ['hunt', ['hunt/', 'compare/']],
   ['repro', ['repro/', 'queue/']],

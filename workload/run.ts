@@ -135,7 +135,7 @@ export class WorkloadRun {
     return !isReadOnlyOperation(this.#drawSample(this.#createMainTurn(client, count, false, burst)));
   }
 
-  /** Draws the write for a write-once key. Null if the workload or the client has no such operation, or no key is left. */
+  /** Draws the write for a write-once key. Null if there is no such operation, or no key is left. */
   drawWriteOnce(client: number): Invocation | null {
     for (let tries = 0; tries < SAMPLES; tries++) {
       const count = this.#writeOnceCount++;

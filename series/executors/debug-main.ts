@@ -12,9 +12,9 @@ import { type SimulatedTrial, simulateTrial } from '../../trial/simulate.ts';
 import { loadDefinitions } from '../../trial/spec/user-files.ts';
 import { planStop } from '../debug/plan-stop.ts';
 import type { DebugNotice, DebugResult, DebugTask } from '../debug/task.ts';
-import { findPreflight } from '../profile/preflight.ts';
 import { summarizeTrial } from '../summary.ts';
 import { simulateInMatchingEnvironment } from './matching-environment.ts';
+import { findPreflight } from './preflight-run.ts';
 
 async function replay(task: DebugTask, emit: (notice: DebugNotice) => void): Promise<DebugResult> {
   const spec = { ...task.spec, definitions: await loadDefinitions(task.files) };

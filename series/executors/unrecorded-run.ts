@@ -8,11 +8,11 @@ import type { SimulateOptions } from '../../trial/simulate.ts';
 import type { CompleteSpec } from '../../trial/spec/schema.ts';
 import { listAllFingerprints } from '../identity/examine.ts';
 import { freezeFinalFaults, freezeRun, shrinksToScript } from '../observed/freeze.ts';
-import { simulatePreflight } from '../profile/preflight.ts';
 import { buildRunData } from '../run-data.ts';
 import { summarizeTrial, type TrialSummary } from '../summary.ts';
 import { simulateInMatchingEnvironment } from './matching-environment.ts';
 import { addNativeDigests } from './native-digests.ts';
+import { simulatePreflight } from './preflight-run.ts';
 
 /** What a summary should include besides its usual fields. */
 export interface SummaryExtras {

@@ -15,7 +15,7 @@
 
 import type { LevelName } from '../../checker/isolation/src/index.ts';
 import type { Json } from '../../history/operation.ts';
-import type { Limits } from '../running-system.ts';
+import type { Limits } from './limits.ts';
 
 /** Returns its argument; exists only for type inference. */
 export function defineSystem<const O extends OptionDefaults = Record<never, never>>(

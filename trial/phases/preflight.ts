@@ -15,7 +15,7 @@ import { isCompareAndSet } from '../../history/declarations/questions.ts';
 import type { Json } from '../../history/operation.ts';
 import type { Reason } from '../../history/reasons/reason.ts';
 import { MS } from '../../history/time-units.ts';
-import type { Limits } from '../../systems/running-system.ts';
+import type { Limits } from '../../systems/define/limits.ts';
 import { buildDelete, operationKindOf } from '../../workload/operation-kinds.ts';
 import { modelOf, systemOf } from '../spec/definitions.ts';
 import { checksForMissingData } from '../verdict/judging.ts';

@@ -63,7 +63,7 @@ export function* checkLengths(
   return { clientMismatch: buildMismatch(trial, first, expected, hint) };
 }
 
-/** A user's workload may name its keys itself, so its preflight has the shapes already. This explains a failure there. */
+/** A user's workload may name its keys itself, so its preflight has the shapes. This explains a failure there. */
 export function suggestPlainData({ spec }: TrialContext, { keyPrefixBytes, valueBytes }: Shapes): string {
   const sent = [...(keyPrefixBytes ? ['long keys'] : []), ...(valueBytes ? ['texts for its numbers'] : [])];
   return suggestLimits(spec, sent, { ...(keyPrefixBytes && { keyBytes: 0 }), ...(valueBytes && { valueBytes: 0 }) });

@@ -17,7 +17,7 @@ export type FailedCall = AnsweredCall & Pick<ShapeFailure, 'outage'>;
 
 /** A store that takes plain writes meanwhile gets no more time than this. */
 const INSIST_MS = 3000;
-/** Each repetition waits as if the call had failed this much more often, so that a busy machine is not taken to hang. */
+/** Each repetition waits as if the call had failed this much more often, in case the machine is busy. */
 const FAILURES_PER_ROUND = 3;
 
 export const unlessOk = (exchange: AnsweredCall): AnsweredCall | null =>

@@ -1,7 +1,7 @@
 /** Keeps a trial's data within the limits that its system states, and words the line that would state others. */
 
 import { formatCount, joinWithAnd } from '../../runtime/text.ts';
-import type { Limits } from '../../systems/running-system.ts';
+import type { Limits } from '../../systems/define/limits.ts';
 import { type SpecNames, systemOf } from '../spec/definitions.ts';
 import type { CompleteSpec } from '../spec/schema.ts';
 import { SHORTEST_KEY_BYTES, SHORTEST_VALUE_BYTES, type Shapes } from '../spec/shapes.ts';

@@ -5,7 +5,7 @@
  */
 
 import { draws, pick } from '../../runtime/draw.ts';
-import type { Limits } from '../../systems/running-system.ts';
+import type { Limits } from '../../systems/define/limits.ts';
 import { groupOfKey } from '../../workload/rotating-keys.ts';
 import { type SpecNames, workloadOf } from '../spec/definitions.ts';
 import type { CompleteSpec } from '../spec/schema.ts';

@@ -155,7 +155,7 @@ const CAUSES: { readonly [outcome in Exclude<TrialOutcome, 'pass'>]: readonly Ca
   ],
 };
 
-/** A store may refuse damaged files. Any other failure to serve is not lawful, even if the store may not be to blame. */
+/** A store may refuse damaged files. No other failure to serve is lawful, whoever is to blame. */
 const isAboutDamage = ({ code }: Reason): boolean => code === 'damage-stopped-service';
 
 export function conclude(evidence: TrialEvidence): Verdict {

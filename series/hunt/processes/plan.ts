@@ -16,11 +16,11 @@ import { parseSpec } from '../../../trial/spec/spec.ts';
 import { listSupportedWorkloads } from '../../../trial/spec/supported.ts';
 import { faultsOf, isRuledOutByFirewall } from '../../../trial/spec/system-faults.ts';
 import type { WorldKind } from '../../../world/traits.ts';
-import { findWorkloads } from '../../profile/workloads.ts';
+import { findMethods } from '../../profile/methods.ts';
 import type { Runner } from '../../runner.ts';
 import type { Tally } from '../../tally.ts';
 import type { HuntTarget } from '../target.ts';
-import { addLeaseWorkload } from '../workloads.ts';
+import { addLeaseWorkload, chooseClaimedWorkloads } from '../workloads.ts';
 
 const namesSchema = z.array(z.string().max(1000)).max(100);
 
@@ -81,6 +81,16 @@ export async function planHunt(
   const faults = target.faults === undefined ? chooseDefaultFaults(baseSpec, leftOut) : baseSpec.faults;
   const variesSize = target.nodes === undefined && baseSpec.nodes >= 3 && !systemOf(baseSpec).size.isFixed;
   return { workloads, sizes: variesSize ? [3, 5] : [baseSpec.nodes], faults, timeMs, startMs, recoveryMs, leftOut };
+}
+
+async function findWorkloads(spec: CompleteSpec, runner: Runner, options: HuntPlanOptions): Promise<string[]> {
+  const { tally, signal, onPlanning } = options;
+  const methods = await findMethods(spec, (faultFree) => {
+    onPlanning?.('starting the system');
+    return runner.run(faultFree, { purpose: 'planning', tally, onlyStart: true, signal });
+  });
+  // The hunt's first trial will show, with a report, why the system does not start.
+  return methods === undefined ? [spec.workload] : chooseClaimedWorkloads(spec, methods);
 }
 
 function isWorkloadFixed({ workload }: HuntTarget, baseSpec: CompleteSpec): boolean {

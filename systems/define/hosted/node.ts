@@ -20,7 +20,7 @@
 
 import type { Invocation, Json } from '../../../history/operation.ts';
 import type { NodeHost } from '../../../world/host.ts';
-import type { Limits } from '../../running-system.ts';
+import type { Limits } from '../limits.ts';
 import type { NodeReport, OptionDefaults, OptionValues } from '../system.ts';
 
 /** Returns its argument; exists only for type inference. */
