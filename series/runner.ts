@@ -132,7 +132,8 @@ export class Runner {
   async run(given: CompleteSpec, options: RunnerTrialOptions): Promise<TrialSummary | null> {
     const { purpose, tally, store } = options;
     const spec = this.#profiles.addNetwork(given);
-    const preflight = options.onlyStart ? null : await this.#findPreflight(spec, options.signal);
+    const found = options.onlyStart ? null : this.#findPreflight(spec, options.signal);
+    const preflight = found && (await found);
     const unconfirmed = await this.#runWithOverloadRetry(spec, { ...options, preflight: preflight?.preflight });
     if (unconfirmed === null) return null;
     if (this.#profiles.learnNetwork(spec, unconfirmed)) {
@@ -162,7 +163,7 @@ export class Runner {
   }
 
   /** All trials share the preflight, so stopping one of them only ends its wait. */
-  async #findPreflight(spec: CompleteSpec, signal: AbortSignal | undefined): Promise<Preflight | null> {
+  #findPreflight(spec: CompleteSpec, signal: AbortSignal | undefined): Promise<Preflight | null> | null {
     const options = { examines: true, onPreflightError: this.notePreflightError };
     const found = this.#profiles.findPreflight(spec, (preflight) =>
       this.#inProcess
@@ -171,8 +172,8 @@ export class Runner {
     );
     if (found === null || signal === undefined) return found;
     const { promise: stopped, resolve } = Promise.withResolvers<null>();
-    using _ = addAbortListener(signal, () => resolve(null));
-    return await Promise.race([found, stopped]);
+    const listener = addAbortListener(signal, () => resolve(null));
+    return Promise.race([found, stopped]).finally(() => listener[Symbol.dispose]());
   }
 
   /** Runs a trial that only helps to judge another one, and is not recorded. */

@@ -85,8 +85,11 @@ export const SENTENCES = {
     `${node} bypassed a network fault: it reached ${to} ${how}, not through their proxy. ` +
     `To fix this, ${ADD_NAMESPACES}. ${OR_SHARE_ADDRESSES}`,
   'key-undeclared': ({ name, key }: StringFields<'name' | 'key'>) =>
-    `the answers contradict each other, but the argument of ${name} holds "${key}", which may be a key. In a running ` +
-    `cluster, keys get a prefix: say in the workload's "operations" where the keys of ${name} are`,
+    `the answers contradict each other, but the argument of ${name} holds "${key}", which may be a key. In this ` +
+    `trial, keys got a prefix: say in the workload's "operations" where the keys of ${name} are`,
+  'answer-undeclared': ({ name }: StringFields<'name'>) =>
+    `the answers contradict each other, but one of ${name} holds a key or a value that this trial had made longer: ` +
+    `say in the workload's "operations" where the answer of ${name} has keys and values`,
   'call-interrupted': aboutNode(
     ({ output }: StringFields<'output'>) =>
       `exited after a signal interrupted a system call that Ordeal's watch on connections and syncs held: ` +

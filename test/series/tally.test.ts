@@ -134,13 +134,13 @@ const buildCrash = (id: string, more?: Partial<Fingerprint>) => ({
 const isExcused = ({ fingerprints }: typeof wrong) => fingerprints?.[0]?.id === 'expected';
 
 it('a crash whose replay failed may turn out to be expected, and so does not account for another', () => {
-  const find = { ...buildCrash('unread', { isStackUnread: true }), displaced: [buildCrash('new')] };
-  expect(tallyTrials([find], { isExcused }).doubts).toHaveLength(1);
+  const preflight = { ...buildCrash('new'), purpose: 'confirmation' } as const;
+  expect(tallyTrials([buildCrash('unread', { isStackUnread: true }), preflight], { isExcused }).doubts).toHaveLength(1);
 });
 
-it('a trial beyond the end of its series keeps the new failure of its preflight', () => {
+it('a trial beyond the end of its series keeps its new failure', () => {
   const tally = tallyTrials([buildCrash('expected')], { isExcused });
-  tally.addSurplus({ ...buildCrash('expected'), displaced: [buildCrash('new')] });
+  tally.addSurplus(buildCrash('new'));
   expect(tally.doubts).toHaveLength(1);
 });
 

@@ -2,8 +2,8 @@ import { fileURLToPath } from 'node:url';
 import { expect, it } from 'vitest';
 import type { OperationDeclarations } from '../../history/declarations/declaration.ts';
 import { buildSeedSpec } from '../../series/hunt/hunt.ts';
-import { simulateTrial } from '../../trial/simulate.ts';
 import { addFile, addWorkload, own, ownSpec } from '../own-definitions.ts';
+import { simulateAfterPreflight } from './with-preflight.ts';
 
 const system = fileURLToPath(new URL('stores/copying.mjs', import.meta.url));
 await addFile('system', system);
@@ -37,19 +37,17 @@ it.each([
   [{}, {}, 'pass', /^$/],
   [{ keysCutAt: 50 }, {}, 'violation', /^$/],
   [{ valuesCutAt: 127 }, {}, 'violation', /^$/],
-  [{ valueMax: 130 }, {}, 'pass', /^no values over 128 bytes/],
+  [{ valueMax: 130 }, {}, 'pass', /^values over 128 bytes/],
   [{ readableMax: 130 }, {}, 'violation', /^$/],
-  [{ answeredMax: 130 }, {}, 'unknown', /^no values over 128 bytes/],
-  [{ keepsHighest: true }, {}, 'pass', /^no large values .*fetch/],
-  [{ returnsPrevious: true }, {}, 'pass', /^no large values .*store/],
-  [{}, { copy: {} }, 'pass', /^no long keys .*fetch/],
-  [{}, { fetch: { readOnly: true } }, 'pass', /^no long keys .*fetch/],
-])("a user's workload on a store with %j, declared with %j, is a %s", async (options, changes, outcome, gap) => {
+  [{ returnsPrevious: true }, {}, 'pass', /^$/],
+  [{}, { copy: {} }, 'pass', /^$/],
+  [{}, { fetch: { readOnly: true } }, 'unknown', /where the answer of fetch has keys and values/],
+])("a user's workload on a store with %j, declared with %j, is a %s", async (options, changes, outcome, text) => {
   const workload = addCopies({ ...DECLARED, ...changes });
   const shapes = { keyPrefixBytes: 62, valueBytes: [31, 128, 256, 4096] };
   const trial = { seed: 1, world: 'simulator', faults: [], timeMs: 1500 };
-  const { verdict } = await simulateTrial(ownSpec({ ...trial, system, workload, options, shapes }));
-  expect(verdict.coverage?.noLargeValues ?? '').toMatch(gap);
+  const { verdict } = await simulateAfterPreflight(ownSpec({ ...trial, system, workload, options, shapes }));
+  expect(verdict.coverage?.noLargeValues ?? verdict.reasons.join()).toMatch(text);
   expect(verdict.outcome, verdict.reasons.join()).toBe(outcome);
 });
 

@@ -4,6 +4,7 @@ import { fileURLToPath } from 'node:url';
 import { expect, it } from 'vitest';
 import { because, hasReason } from '../../history/reasons/reason.ts';
 import { MemoryRecorder } from '../../history/store/memory-recorder.ts';
+import { selectPreflightFields } from '../../series/profile/preflight.ts';
 import { simulateTrial } from '../../trial/simulate.ts';
 import { startSystem } from '../../trial/start-system.ts';
 import { TrialRun } from '../../trial/trial-run.ts';
@@ -16,6 +17,7 @@ await addFile('system', system);
 
 const USUAL = { system, seed: 1, world: 'simulator', faults: [], keys: 2, ratePerSecond: 1000, timeMs: 300 };
 const specOf = (flaw: string, workload = 'kv') => ownSpec({ ...USUAL, workload, options: { flaw } });
+const preflightOf = (flaw: string) => ownSpec(selectPreflightFields(specOf(flaw))!);
 
 it('the store passes without a flaw', async () => {
   expect((await simulateTrial(specOf('none'))).verdict.outcome).toBe('pass');
@@ -28,7 +30,7 @@ it('a malformed answer does not end the wait for a store that is late', async ()
 });
 
 it('a stale read in the simulated preflight is a violation, with the record that shows it', async () => {
-  const { verdict, recording, drive } = await simulateTrial(specOf('preflight'));
+  const { verdict, recording, drive } = await simulateTrial(preflightOf('preflight'));
   expect({ outcome: verdict.outcome, performed: drive?.performed }).toEqual({ outcome: 'violation', performed: [] });
   expect(recording.operations[Number(verdict.anomalies[0]?.culprit)]).toMatchObject({ f: 'get', result: null });
 });
@@ -40,12 +42,11 @@ it('a wrong answer to a probe after the final reads is a violation', async () =>
 
 it('a trial that is stopped while the preflight waits for a mistaken client accuses nobody', async () => {
   const recorder = new MemoryRecorder();
-  const running = new TrialRun(specOf('reads-nothing'), recorder);
+  const running = new TrialRun(preflightOf('reads-nothing'), recorder);
   const run = await startSystem(running.spec, '', running.observer);
-  await running.drive(run, {}, (driver) => {
-    run.system.world.clock.after(2e9, () => driver.abandon());
-    driver.startPreflightOnly();
-  });
+  const stop = new AbortController();
+  run.system.world.clock.after(2e9, () => stop.abort());
+  await running.drive(run, { signal: stop.signal });
   await run.stop();
   const verdict = await running.conclude(recorder.recording().operations, true);
   expect(verdict.outcome).toBe('unknown');

@@ -3,14 +3,14 @@ import { deflateSync } from 'node:zlib';
 import { expect, it } from 'vitest';
 import { MS } from '../../history/time-units.ts';
 import { describeShapes } from '../../reports/trial/sentence/shapes.ts';
-import { whyInconclusive } from '../../series/evidence.ts';
-import { runStored, withScratchDatabase } from '../../series/executors/stored-run.ts';
-import { simulateUnrecorded } from '../../series/executors/unrecorded-run.ts';
+import { withScratchDatabase } from '../../series/executors/stored-run.ts';
 import { KnownFailures } from '../../series/nightly/failures/known-failures.ts';
+import { withRunner } from '../../series/runner.ts';
 import { Tally } from '../../series/tally.ts';
 import { DataEncoding, padValue } from '../../trial/shapes/encoding.ts';
-import { simulateTrial } from '../../trial/simulate.ts';
+import type { CompleteSpec } from '../../trial/spec/schema.ts';
 import { addFile, ownSpec } from '../own-definitions.ts';
+import { simulateAfterPreflight } from './with-preflight.ts';
 
 const system = fileURLToPath(new URL('stores/fragile.mjs', import.meta.url));
 await addFile('system', system);
@@ -19,7 +19,7 @@ const schedule = [{ kind: 'kill', at: 1500 * MS, durationNs: 10 * MS, asked: { t
 const LOAD = { clients: 4, keys: 8, ratePerSecond: 50, timeMs: 2000, recoveryMs: 2000, valueBytes: 2000 };
 const buildSpec = (flaw: string, reads = 'prompt', fields = {}) =>
   ownSpec({ seed: 1, world: 'simulator', system, schedule, ...LOAD, options: { flaw, reads }, ...fields });
-const simulate = (...args: Parameters<typeof buildSpec>) => simulateTrial(buildSpec(...args));
+const simulate = (...args: Parameters<typeof buildSpec>) => simulateAfterPreflight(buildSpec(...args));
 
 it('a padded value has its size, hardly compresses, and is restored only if it is intact', () => {
   const padded = padValue('k1', 7, 1001);
@@ -38,22 +38,18 @@ it('a store that takes large values passes, and the history has small ones', asy
   expect(recording.operations.filter(({ value, result }) => typeof (value ?? result) === 'string')).toEqual([]);
 });
 
-it.each(['parses', 'refuses'])('a store that %s passes with plain values, and the pass says so', async (flaw) => {
-  const { outcome, coverage } = (await simulate(flaw)).verdict;
-  expect({ outcome, valueBytes: coverage?.valueBytes }).toEqual({ outcome: 'pass', valueBytes: undefined });
-  expect(coverage?.allowedGaps?.join()).toContain('no large values (with');
-});
-
-it('a store that never answers a large write has not refused it', async () => {
-  const { verdict } = await simulate('hangs');
-  expect(verdict).toMatchObject({ outcome: 'unknown', reasons: [expect.stringContaining('--no-large-values')] });
+it('a length that the client refuses is left out, and the pass says so', async () => {
+  const { outcome, coverage } = (await simulate('refuses')).verdict;
+  expect({ outcome, valueBytes: coverage?.valueBytes }).toEqual({ outcome: 'pass', valueBytes: 24 });
+  expect(coverage?.allowedGaps?.join()).toContain('values over 24 bytes (the client said NotDone)');
 });
 
 it.each([
-  ['refuses', null],
-  ['parses', expect.stringContaining('no large values')],
-])('a rerun without its large values counts only if the store refused them: %s', async (flaw, why) => {
-  expect(whyInconclusive(await simulateUnrecorded(buildSpec(flaw), {}), {})).toEqual(why);
+  ['parses', 'limits: { valueBytes: 0 }'],
+  ['hangs', 'limits: { valueBytes: 24 }'],
+])('a store that %s long values is broken, and is told the line %s', async (flaw, line) => {
+  const { outcome, reasons } = (await simulate(flaw)).verdict;
+  expect({ outcome, last: reasons.at(-1) }).toEqual({ outcome: 'broken', last: expect.stringContaining(line) });
 });
 
 it.each(['truncates', 'unsynced', 'drops', 'exits', 'overflows', 'sticks'])(
@@ -67,36 +63,34 @@ it.each(['slow', 'flaky', 'flaky-if-large'])('reads that are %s excuse no loss',
   for (const flaw of ['unsynced', 'drops']) expect((await simulate(flaw, reads)).verdict.outcome).toBe('violation');
 });
 
-it('a crash in the preflight stands, even if the trial is too short to meet it', async () => {
-  const { verdict, onlyPreflightFailed } = await simulate('exits-later', 'prompt', { keys: 1 });
-  expect({ outcome: verdict.outcome, onlyPreflightFailed }).toEqual({
-    outcome: 'violation',
-    onlyPreflightFailed: true,
-  });
+async function runAsCommand(spec: CompleteSpec, tally: Tally) {
+  const options = { purpose: 'single', tally, report: false, examines: true } as const;
+  return withScratchDatabase((store) =>
+    withRunner({ inProcess: true }, (runner) => runner.record(spec, { ...options, store })),
+  );
+}
+
+it('a crash in the preflight is a trial of its own, even if the trial that was asked for is too short to meet it', async () => {
+  const trial = await runAsCommand(buildSpec('exits-later', 'prompt', { keys: 1 }), new Tally());
+  expect(trial).toMatchObject({ outcome: 'violation', spec: { onlyPreflight: true } });
 });
 
 it('an expected violation of the trial does not hide a crash in the preflight', async () => {
   const spec = buildSpec('exits-later', 'empty-after-restart', { keys: 1 });
-  const stored = await withScratchDatabase((store) =>
-    runStored(spec, { store, report: false, examines: true }, () => {}),
-  );
-  for (const trial of [stored, await simulateUnrecorded(spec, { examines: true })]) {
-    function describeDoubts(ids: readonly string[]): string {
-      const expected = ids.map((failure) => ({ failure, reason: 'known', until: '2999-01-01', hasExpired: false }));
-      const tally = new Tally({ isExcused: new KnownFailures([], expected).createExcuseTest() });
-      tally.add({ ...trial, purpose: 'planning', fingerprints: undefined, displaced: undefined });
-      tally.add(trial);
-      return tally.doubts.map(({ summary }) => summary).join();
-    }
-    const ownIds = trial.fingerprints?.map(({ id }) => id) ?? [];
-    const doubt = describeDoubts(ownIds);
-    expect(doubt).toContain('the checkpoint failed');
-    expect(describeDoubts([...ownIds, ...(doubt.match(/[\da-f]{12}/g) ?? [])])).toBe('');
+  async function describeDoubts(ids: readonly string[]): Promise<string> {
+    const expected = ids.map((failure) => ({ failure, reason: 'known', until: '2999-01-01', hasExpired: false }));
+    const tally = new Tally({ isExcused: new KnownFailures([], expected).createExcuseTest() });
+    await runAsCommand(spec, tally);
+    return tally.doubts.map(({ summary }) => summary).join();
   }
+  const ownIds = (await runAsCommand(spec, new Tally())).fingerprints?.map(({ id }) => id) ?? [];
+  const doubt = await describeDoubts(ownIds);
+  expect(doubt).toContain('the checkpoint failed');
+  expect(await describeDoubts([...ownIds, ...(doubt.match(/[\da-f]{12}/g) ?? [])])).toBe('');
 });
 
-it('a violation says how to run without large values, and the store then passes', async () => {
-  expect(describeShapes((await simulate('exits')).verdict).join()).toContain('--no-large-values');
+it('a violation names the key for limits, and without large values the store passes', async () => {
+  expect(describeShapes((await simulate('exits')).verdict).join()).toContain('"limits"');
   expect((await simulate('exits', 'prompt', { largeValues: false })).verdict.outcome).toBe('pass');
 });
 

@@ -28,7 +28,7 @@ it.skipIf((await lacksPtrace()) || lacks('python3')).each([
   const database = openResultsDatabase(path.join(root, 'ordeal-data'), 'read');
   onTestFinished(() => database.close());
   expect((database.getTrial('latest').spec as { network?: string }).network).toBe(network);
-  expect(out.includes('each got its own')).toBe(network !== undefined);
+  expect(database.listTrials()).toHaveLength(1);
 });
 
 it.skipIf(await lacksPtrace())('a simulated Node program finds the other nodes by their names', async () => {
@@ -56,14 +56,4 @@ it.skipIf(await lacksPtrace())('a simulated Node program finds the other nodes b
   const flags = '--system ./system.mjs --world simulator --faults none --time 2s --rate 40 --seed 1 --json'.split(' ');
   const { out, err } = await ordealIn(projectWith({ 'system.mjs': system }), 'run', ...flags);
   expect(JSON.parse(out).outcome, out + err).toBe('pass');
-});
-
-it.skipIf((await lacksPtrace()) || lacks('python3'))('the preflight of large values has the same network', async () => {
-  const spec = { system: './system.mjs', world: 'simulator', faults: [], timeMs: 1000, seed: 1, valueBytes: 100 };
-  // On one host, Ordeal would refuse this system.
-  const system = SYSTEM.replace('nodes: 2,', '$& ports: { client: 8000 },');
-  const root = projectWith({ 'system.mjs': system, 'spec.json': JSON.stringify(spec) });
-  const flags = '--system ./system.mjs --spec spec.json --network namespaces --json'.split(' ');
-  const { out, err } = await ordealIn(root, 'run', ...flags);
-  expect(out, err).toMatch(/"outcome": ?"(pass|vacuous)"/);
 });

@@ -1,20 +1,18 @@
 import { fileURLToPath } from 'node:url';
 import * as fc from 'fast-check';
 import { expect, it } from 'vitest';
-import type { Verdict } from '../../checker/verdict.ts';
 import type { Invocation, Json } from '../../history/operation.ts';
 import { MS } from '../../history/time-units.ts';
 import { describeShapes } from '../../reports/trial/sentence/shapes.ts';
 import { drawShapes } from '../../series/hunt/scenarios/shapes.ts';
+import { selectPreflightFields } from '../../series/profile/preflight.ts';
 import { searchSmallest } from '../../series/shrink/search.ts';
 import type { ClientAnswer, Connection } from '../../systems/running-system.ts';
-import type { DriveResult } from '../../trial/phases/driver.ts';
-import { assessShapePreflight } from '../../trial/shapes/assess-preflight.ts';
 import { DataEncoding, withEncoding } from '../../trial/shapes/encoding.ts';
-import { simulateTrial } from '../../trial/simulate.ts';
 import type { CompleteSpec } from '../../trial/spec/schema.ts';
 import type { World } from '../../world/world.ts';
 import { addFile, ownSpec } from '../own-definitions.ts';
+import { simulateAfterPreflight } from './with-preflight.ts';
 
 const system = fileURLToPath(new URL('stores/sized.mjs', import.meta.url));
 await addFile('system', system);
@@ -27,7 +25,7 @@ const BASE = { seed: 1, world: 'simulator', system, schedule, simulation: null, 
 const HUNTED = drawShapes('lengths', ownSpec(BASE), { faults: [] }, true).shapes;
 const buildSpec = (options: CompleteSpec['options'], bulkKeys = 128, fields = {}) =>
   ownSpec({ ...BASE, options, shapes: { ...HUNTED, bulkKeys }, ...fields });
-const simulate = (...args: Parameters<typeof buildSpec>) => simulateTrial(buildSpec(...args));
+const simulate = (...args: Parameters<typeof buildSpec>) => simulateAfterPreflight(buildSpec(...args));
 
 it('encoded keys keep their order, and decode to themselves', async () => {
   const key = fc.stringMatching(/^k\d{1,5}(-[a-z])?$/);
@@ -89,18 +87,15 @@ it.each(['none', 'drops-replies'])('a correct store passes, and its history has 
 });
 
 it.each([
-  [{ keyMax: 16 }, /^no keys over 16 bytes \(with 17 bytes, a write failed with "key too long"\)$/],
-  [{ keyMax: 250, valueMax: 4096 }, /^no keys over 250 bytes .*; no values over 4,096 bytes/],
-  [{ quirk: 'only-numbers' }, /^no large values/],
-  [{ quirk: 'parses-keys' }, /^no long keys \(with a short text, a read returned/],
-  [{ room: 1000 }, /^only 2\d\d bulk keys \(after \d+, writes failed with "full"\)$/],
-  [{ quirk: 'slow' }, /^no bulk keys \(the store took \d+ within 10 s\)$/],
-])('a store with the limits %j passes, and the pass names them', async (options, gap) => {
-  const { verdict, fittedSpec } = await simulate(options, 1200, { ratePerSecond: 8, timeMs: 6000 });
+  [{ keyMax: 16 }, /^keys over 16 bytes \(the client said NotDone\)$/],
+  [{ keyMax: 250, valueMax: 4096 }, /^keys over 250 bytes .*; values over 4,096 bytes/],
+  [{ quirk: 'only-numbers' }, /^long values/],
+  [{ quirk: 'slow' }, /^more than \d+ bulk keys \(the store took no more in time\)$/],
+])('a store with %j gets less data, and the pass names what it lacked', async (options, gap) => {
+  const { verdict } = await simulate(options, 1200, { ratePerSecond: 8, timeMs: 6000 });
   expect(verdict.coverage?.noLargeValues).toMatch(gap);
   expect(verdict.outcome).toMatch(/pass|vacuous/);
   expect(verdict.reasons.filter((reason) => !reason.includes('overlap'))).toEqual([]);
-  expect((await simulateTrial(fittedSpec as CompleteSpec)).fittedSpec).toBeUndefined();
 });
 
 it.each<readonly [CompleteSpec['options'], RegExp]>([
@@ -112,16 +107,16 @@ it.each<readonly [CompleteSpec['options'], RegExp]>([
   ),
   [{ flaw: 'cuts-values', at: 65_535 }, /the value \d+ had 65,53[67] bytes/],
 ])('the flaw %j is a violation that names the length', async (options, length) => {
-  const { verdict, onlyPreflightFailed } = await simulate(options);
-  expect({ outcome: verdict.outcome, onlyPreflightFailed }).toEqual({ outcome: 'violation' });
+  const { verdict } = await simulate(options);
+  expect(verdict.outcome).toBe('violation');
   expect(describeShapes(verdict).join(' ')).toMatch(length);
-  expect(describeShapes(verdict).join(' ')).toContain('--no-large-values');
+  expect(describeShapes(verdict).join(' ')).toContain('"limits"');
 });
 
 it.each(['drops-rows', 'revives', 'hides-row'])('a flaw among many keys has a short history: %s', async (flaw) => {
   const { verdict, recording } = await simulate({ flaw, at: 700 }, 1000);
   expect(verdict.outcome).toBe('violation');
-  expect(describeShapes(verdict).join(' ')).toContain('1,000 bulk keys');
+  expect(describeShapes(verdict).join(' ')).toContain('1,500 bulk keys');
   expect(recording.operations.length).toBeLessThan(200);
   expect((await simulate({ flaw, at: 700 }, 1000, { largeValues: false })).verdict.outcome).toBe('pass');
 });
@@ -140,8 +135,8 @@ it.each([
     { spec: buildSpec(options, 400, { shapes: { ...HUNTED, keyPrefixBytes: 62, bulkKeys: 400 } }) },
     async (candidates, { name }) => {
       for (const spec of name.endsWith(' data') ? candidates : []) {
-        const { verdict, onlyPreflightFailed } = await simulateTrial(spec);
-        if (verdict.outcome === 'violation' && !onlyPreflightFailed) return { spec };
+        const { verdict } = await simulateAfterPreflight(spec);
+        if (verdict.outcome === 'violation') return { spec };
       }
       return null;
     },
@@ -159,15 +154,16 @@ it.each([
   expect(verdict.anomalies.map(({ shape }) => shape)).toEqual(['unreadable']);
 });
 
-it('a store that runs out of space is not accused, and does not pass', async () => {
-  const { verdict } = await simulate({ roomBytes: 3000 }, 128, { schedule: [] });
-  expect(verdict).toMatchObject({ outcome: 'unknown', codedReasons: [{ code: 'store-may-be-full' }] });
-});
-
-it('a compare-and-set that suits only numbers keeps the values plain', async () => {
-  const { verdict } = await simulate({}, 128, { system: NUMERIC_CAS, schedule: [] });
-  expect(verdict.anomalies).toEqual([]);
-  expect(verdict.coverage?.noLargeValues).toMatch(/no large values .*a compare-and-set returned false/);
+it.each([
+  [{ quirk: 'parses-keys' }, {}, /limits: \{ keyBytes: 0 \}/],
+  [{ room: 1000 }, {}, /limits: \{ keyCount: (1000|9\d\d) \}/],
+  [{ roomBytes: 300_000 }, {}, /limits: \{ /],
+  [{ flaw: 'refuses-all-writes', at: 700 }, {}, /limits: \{ keyCount: \d+ \}/],
+  [{ flaw: 'ignores-long-values', at: 4096 }, {}, /limits: \{ valueBytes: 4095 \}/],
+  [{}, { system: NUMERIC_CAS }, /limits: \{ valueBytes: 0 \}/],
+])('a store with %j %j is not accused, and is told its line', async (options, fields, line) => {
+  const { verdict } = await simulate(options, 1000, { schedule: [], ...fields });
+  expect(verdict).toMatchObject({ outcome: 'broken', misunderstanding: { hint: expect.stringMatching(line) } });
 });
 
 it('a compare-and-set that wrongly refuses a long value is a violation', async () => {
@@ -175,29 +171,7 @@ it('a compare-and-set that wrongly refuses a long value is a violation', async (
   expect(verdict.outcome).toBe('violation');
 });
 
-it.each([
-  [{ flaw: 'hangs', at: 700 }, 'violation', []],
-  [{ flaw: 'dies', at: 700 }, 'violation', []],
-  [{ flaw: 'refuses-all-writes', at: 700 }, 'unknown', ['store-may-be-full']],
-  [{ flaw: 'ignores-long-values', at: 4096 }, 'unknown', ['shape-preflight-broken']],
-])('a store with %j has shown no limit, and the trial is %s', async (options, outcome, codes) => {
-  const { verdict } = await simulate(options, 1000);
-  expect({ outcome: verdict.outcome, codes: verdict.codedReasons?.map(({ code }) => code) ?? [] }).toEqual({
-    outcome,
-    codes,
-  });
-});
-
-it.each([
-  [['error-unhandled'], true, false],
-  [['error-unhandled'], false, true],
-  [['error-unhandled', 'contradiction-untrusted'], true, true],
-  [['node-escaped'], true, true],
-])('a preflight that broke with %j (at the first text: %s) prevents a pass: %s', (codes, isTryingText, prevents) => {
-  const codedReasons = codes.map((code) => ({ code, data: {}, text: code }));
-  const verdict = { outcome: 'broken', reasons: codes, codedReasons } as unknown as Verdict;
-  const limits = { keyBytes: { taken: 0 }, valueBytes: { taken: 0 }, keys: { taken: 0 } };
-  const shaped = { encoding: new DataEncoding({}), limits, isTryingText };
-  const { doubt } = assessShapePreflight(verdict, { shaped } as DriveResult);
-  expect(doubt !== undefined).toBe(prevents);
+it('a store that hangs among many keys has shown no limit', async () => {
+  const preflight = ownSpec(selectPreflightFields(buildSpec({ flaw: 'hangs', at: 700 }, 1000))!);
+  expect((await simulateAfterPreflight(preflight)).verdict.anomalies).toMatchObject([{ shape: 'no-progress' }]);
 });

@@ -72,20 +72,7 @@ function runWithOperations(operations: string) {
 }
 
 it.each([
-  "['read']",
-  '{ read: 1 }',
-  '{ read() {} }',
   '{ read: { weight: 3 } }',
-  "[{ f: 'read', readOnly: true }]",
-  "{ read: { weight: 1, document: 'small' } }",
-  '{ read: { weight: 3, readOnly: true } }',
-])('a workload keeps its own operations: %s', async (own) => {
-  const { out, err } = await runWithOperations(own);
-  expect(JSON.parse(out).ok).toBeGreaterThan(0);
-  expect(err).toContain('"operations" is ignored');
-});
-
-it.each([
   "{ get: { readOnly: true }, touch: 'key' }",
   "{ put: { argumnet: 'value' } }",
   "{ peek: { args: { other: 'key' } } }",

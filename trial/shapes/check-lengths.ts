@@ -127,10 +127,10 @@ class TestKeys {
     const key = this.#createKey(lengths);
     const written = yield* key.write(client, failures);
     if (written.answer.outcome !== 'ok') return written;
-    this.#bulk.include(key);
     const first = yield* key.read(client, failures);
     // A call for a range has two keys, so it may exceed a limit on the whole request.
     if (first.answer.outcome !== 'ok' && rangeOf(first.invocation) !== null) return first;
+    this.#bulk.include(key);
     // A client may leave part of a long answer unread, and take it for the next one. Under faults, it would then
     // acknowledge writes that the store never got.
     const second = yield* key.read(client, failures);

@@ -47,7 +47,7 @@ import { markIneffectiveCuts } from './power-cuts.ts';
 import { explainRefusals } from './refusals.ts';
 import { listRenewals, metNoFault } from './renewals.ts';
 import { addSanitizerReports, isSanitizerReport } from './sanitizer-reports.ts';
-import { explainUnprefixedKeys } from './unprefixed-keys.ts';
+import { explainUndeclaredData } from './undeclared-data.ts';
 
 /** A problem that ended or invalidated the trial, reported by its world. */
 export interface TrialFailure {
@@ -223,7 +223,7 @@ const rejectsNothing = (judged: Verdict): boolean => hasReason(judged, 'none-ret
 function downgradeViolation({ spec, operations, judged, drive }: TrialEvidence): Verdict {
   if (judged.outcome !== 'violation') return judged;
   // Until a write was read back, a client that reads the wrong key looks like a store that lost it.
-  const doubt = drive?.isClientUnproven ? because('contradiction-untrusted') : explainUnprefixedKeys(spec, operations);
+  const doubt = drive?.isClientUnproven ? because('contradiction-untrusted') : explainUndeclaredData(spec, operations);
   return doubt === null ? judged : withoutFindings(judged, 'unknown', [doubt]);
 }
 

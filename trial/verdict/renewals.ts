@@ -4,16 +4,13 @@ import { endTimeOf, type Operation } from '../../history/operation.ts';
 import type { FaultRecord } from '../../history/trial-records.ts';
 import { isGranted, isRenewedKey } from '../../workload/kept-leases.ts';
 
-/** The acquires by an owner who has been granted that key before. */
+/** Each owner's next acquire after its first grant. A later one may come after the lease has expired. */
 export function listRenewals(operations: readonly Operation[]): Operation[] {
-  const holds = new Set<string>();
-  return operations.filter((operation) => {
-    if (!isRenewedKey(operation.key)) return false;
-    const hold = `${operation.key} ${operation.value}`;
-    const isRenewal = holds.has(hold);
-    if (isGranted(operation)) holds.add(hold);
-    return isRenewal;
-  });
+  const holds = Map.groupBy(
+    operations.filter(({ key }) => isRenewedKey(key)),
+    ({ key, value }) => `${key} ${value}`,
+  );
+  return [...holds.values()].flatMap((calls) => (calls.some(isGranted) && calls[calls.findIndex(isGranted) + 1]) || []);
 }
 
 export const metNoFault = (operation: Operation, faults: readonly FaultRecord[]): boolean =>

@@ -22,7 +22,6 @@ const ENDS = {
   broken: { outcome: 'broken' },
   hung: { outcome: 'broken', reasons: [because('item-hung', { why: '' })] },
   loss: { outcome: 'violation', oracle, doubt: 'late' },
-  lossInPreflight: { outcome: 'violation', oracle, doubt: 'late', onlyPreflightFailed: true },
   contradiction: { outcome: 'violation', oracle },
 } as const satisfies Record<string, Partial<TrialSummary>>;
 type End = keyof typeof ENDS;

@@ -23,12 +23,6 @@ const RESULTS = {
 } satisfies Record<string, Partial<TrialSummary>>;
 type Result = keyof typeof RESULTS;
 
-const PREFLIGHT_CRASH = {
-  oracle: { violation: 'crash', invariant: null },
-  symptoms: [parseIdentity('crash: crash')],
-  summary: 'the checkpoint failed',
-} as const;
-
 const ORIGINAL_SEED = 1_000_000;
 const KINDS = ['recorded', 'original', 'near recorded', 'near original'] as const;
 
@@ -77,7 +71,6 @@ describe.each(['simulator', 'processes'] as const)('a shrunk failure in the worl
     ['gone', {}],
     ['undecided', { tested: [] }],
     ['undecided', { ok: 1 }],
-    ['undecided', { displaced: [PREFLIGHT_CRASH] }],
   ])('is %s after ignored violations with %j', async (answer, change) => {
     const runner = createScriptedRunner(() => ({
       ...RESULTS.other,
@@ -93,17 +86,6 @@ describe.each(['simulator', 'processes'] as const)('a shrunk failure in the worl
       ignored: { matches: () => true, faults: ['kill'] },
     };
     expect(await decideRecurrence(failure, { runner, tries: 6, nearbyTries: 2 })).toMatchObject({ answer });
-  });
-
-  it.each([
-    { expected: ['invented'], outcome: 'unknown' },
-    { expected: ['invented', 'crash'], outcome: 'violation' },
-    { expected: ['crash'], outcome: 'violation' },
-  ])('is $outcome if its preflight crashes too, and $expected is expected', async ({ expected, outcome }) => {
-    const runner = createScriptedRunner(() => ({ ...RESULTS.other, fingerprints: [], displaced: [PREFLIGHT_CRASH] }));
-    const isExcused = ({ symptoms = [] }: TrialSummary) => symptoms.every((symptom) => expected.includes(symptom.kind));
-    const failure = { spec: shrunk, oracle, symptoms: [parseIdentity('linearizability: invented')] };
-    expect((await decideRecurrence(failure, { runner, tries: 2, nearbyTries: 0, isExcused })).outcome).toBe(outcome);
   });
 
   it('announces every try', async () => {

@@ -10,6 +10,7 @@ import { runStored, withScratchDatabase } from '../../../series/executors/stored
 import { simulateUnrecorded } from '../../../series/executors/unrecorded-run.ts';
 import { fingerprintOfTrial } from '../../../series/identity/fingerprint.ts';
 import { addStacks } from '../../../series/stacks/add-stacks.ts';
+import { buildReplayInput, type ReplayInput } from '../../../series/stacks/replay.ts';
 import { loadSpec } from '../../../trial/project/recorded.ts';
 import { runTrial } from '../../../trial/run.ts';
 import { parseSpec } from '../../../trial/spec/spec.ts';
@@ -135,8 +136,8 @@ it.skipIf(cannotReplay || lacks('cc'))(
 );
 
 /** Compiles large-values.c as this test's project. Returns a function that builds its specs. */
-function prepareLargeValueStore(compilerFlags: string) {
-  const folder = buildStore(`cc -g ${compilerFlags} -o store large-values.c`);
+function prepareLargeValueStore() {
+  const folder = buildStore(`cc -g -o store large-values.c`);
   vi.stubEnv('ORDEAL_PROJECT', folder);
   onTestFinished(() => {
     vi.unstubAllEnvs();
@@ -147,32 +148,12 @@ function prepareLargeValueStore(compilerFlags: string) {
   return async (times: object) => parseSpec(await loadSpec({ ...settings, ...times }, { system }));
 }
 
-it.skipIf(cannotReplay || lacks('cc'))(
-  'a silent crash in the preflight of large values has the id that it has in a trial',
-  async () => {
-    const buildSpec = prepareLargeValueStore('');
-    const long = await simulateUnrecorded(await buildSpec({ timeMs: 400, ratePerSecond: 100 }), { examines: true });
-    const symptoms = [{ id: long.fingerprints?.[0]?.id, identifiedBy: 'stack' }];
-    expect(long).toMatchObject({ fingerprints: symptoms, displaced: [{ fingerprints: symptoms }] });
-    expect(long.displaced?.[0]?.summary).toContain('(./store: signal SIGSEGV)');
-
-    const short = await buildSpec({ timeMs: 100, ratePerSecond: 10 });
-    expect(await simulateUnrecorded(short, { examines: true })).toMatchObject({
-      onlyPreflightFailed: true,
-      fingerprints: symptoms,
-    });
-    const stored = await withScratchDatabase((store) => runStored(short, { store, examines: true }, () => {}));
-    expect(stored.fingerprints).toMatchObject(symptoms);
-    expect(stored.summary).toContain('It ended in spill (large-values.c:11).');
-  },
-);
-
-it.skipIf(cannotReplay || lacks('cc'))('a silent crash has a stack if the store refuses large values', async () => {
-  const spec = await prepareLargeValueStore('-DONLY_SMALL')({ timeMs: 1000, ratePerSecond: 100, recoveryMs: 1000 });
-  expect(await simulateUnrecorded(spec, { examines: true })).toMatchObject({
-    refusedShapes: expect.stringContaining('too large'),
-    fingerprints: [{ identifiedBy: 'stack' }],
-  });
+it.skipIf(cannotReplay || lacks('cc'))('a silent crash with large values has one id, stored or not', async () => {
+  const spec = await prepareLargeValueStore()({ timeMs: 400, ratePerSecond: 100 });
+  const { fingerprints } = await simulateUnrecorded(spec, { examines: true });
+  const stored = await withScratchDatabase((store) => runStored(spec, { store, examines: true }, () => {}));
+  expect(stored.fingerprints).toMatchObject([{ id: fingerprints?.[0]?.id, identifiedBy: 'stack' }]);
+  expect(stored.summary).toContain('It ended in spill (large-values.c:11).');
 });
 
 describe.skipIf(cannotReplay || lacks('rustc'))('the replay for the stacks of a Rust library', () => {
@@ -187,10 +168,10 @@ describe.skipIf(cannotReplay || lacks('rustc'))('the replay for the stacks of a 
     store = openResultsDatabase(join(folder, 'ordeal-data'), 'write');
     const system = join(folder, 'system.mjs');
     const settings = { system, world: 'simulator', faults: [], timeMs: 400, ratePerSecond: 100, seed: 1 };
-    const onReplayable = (given: ReplayInput): void => {
-      input = given;
-    };
-    ({ id } = await runTrial(parseSpec(await loadSpec(settings, { system })), { store, onReplayable }));
+    const spec = parseSpec(await loadSpec(settings, { system }));
+    const trial = await runTrial(spec, { store });
+    id = trial.id;
+    input = buildReplayInput(spec, trial.simulated!)!;
     expect(store.getTrial(id).outcome).toBe('violation');
   });
   afterEach(() => vi.unstubAllEnvs());

@@ -6,8 +6,8 @@ import { freezeRun } from '../../../series/observed/freeze.ts';
 import { withRecordedFaults } from '../../../series/repro/rerun-spec.ts';
 import { buildAimedScript } from '../../../series/shrink/servers/build-script.ts';
 import { WriteOnceChecks } from '../../../trial/phases/write-once-checks.ts';
-import { simulateTrial } from '../../../trial/simulate.ts';
 import { addFile, ownSpec } from '../../own-definitions.ts';
+import { simulateAfterPreflight } from '../with-preflight.ts';
 
 const system = fileURLToPath(new URL('../stores/damaged-replica.mjs', import.meta.url));
 await addFile('system', system);
@@ -30,7 +30,7 @@ it.each([
 ])(
   'a replica with the flaw %s, served by %s and examined with %j: %s',
   async (flaw, serves, examineReplicas, outcome, kills) => {
-    const { verdict, faults } = await simulateTrial(
+    const { verdict, faults } = await simulateAfterPreflight(
       ownSpec({ ...ONE_WRITE, options: { flaw, serves }, examineReplicas }),
     );
     expect({ outcome: verdict.outcome, kills: faults.length - schedule.length }).toEqual({ outcome, kills });
@@ -48,27 +48,27 @@ it.each([
     { ...step, kind: 'pause', at: 300 * MS, asked: { target: 'one', order: ['n2'] }, round: { number: 1 } },
     { ...step, kind: 'kill', at: 900 * MS, asked: { ...asked, target: 'all' }, round: { number: 2 } },
   ];
-  const { verdict, faults } = await simulateTrial(
+  const { verdict, faults } = await simulateAfterPreflight(
     ownSpec({ ...BASE, schedule: rounds, ratePerSecond: 100, keys: 1, bursts: true, options: { flaw, serves } }),
   );
   expect({ outcome: verdict.outcome, begun: faults.length }).toEqual({ outcome, begun });
 });
 
 it('a trial without faults gets no restart', async () => {
-  const { faults } = await simulateTrial(ownSpec({ ...ONE_WRITE, schedule: [], examineReplicas: EVERYTHING }));
+  const { faults } = await simulateAfterPreflight(ownSpec({ ...ONE_WRITE, schedule: [], examineReplicas: EVERYTHING }));
   expect(faults).toEqual([]);
 });
 
 it('a deleted key that returns at a restart is seen, and a script takes that restart into its schedule', async () => {
   const load = { writeOnceKeys: true, deletes: true, ratePerSecond: 100, examineReplicas: { restart: true } };
   const spec = ownSpec({ ...BASE, ...load, options: { flaw: 'undeletes-at-restart' } });
-  const trial = await simulateTrial(spec);
+  const trial = await simulateAfterPreflight(spec);
   expect(trial.verdict.anomalies[0]?.key).toMatch(/^k9000/);
   expect(withRecordedFaults(spec, trial.faults).schedule).toHaveLength(schedule.length);
 
   const { calls, faults, proofs } = freezeRun(spec, trial)!;
   const onKey = calls.filter(({ call }) => proofs[0]?.keys.includes(call.key));
-  const scripted = await simulateTrial(ownSpec(buildAimedScript(spec, onKey, faults.slice(-1))));
+  const scripted = await simulateAfterPreflight(ownSpec(buildAimedScript(spec, onKey, faults.slice(-1))));
   expect(scripted.verdict.outcome).toBe('violation');
   expect(scripted.faults.map(({ kind }) => kind)).toEqual(['kill']);
 });
@@ -77,7 +77,7 @@ it.each(['kv', 'set', 'list-append', 'queue', 'counter'])(
   'the built-in cluster passes it with %s',
   async (workload) => {
     const fields = { system: 'raft', nodes: 3, workload, writeOnceKeys: true, deletes: true, bursts: true };
-    const { verdict } = await simulateTrial(
+    const { verdict } = await simulateAfterPreflight(
       ownSpec({ ...BASE, ...fields, ratePerSecond: 60, examineReplicas: EVERYTHING }),
     );
     expect(verdict.outcome).toBe('pass');

@@ -1,9 +1,8 @@
-/** Trials of a store in its client's memory, whose `scan` or `delete` is foreign, flawed or mistaken. */
+/** Trials of a store in its client's memory, whose `scan` or `delete` is flawed or mistaken. */
 
 import { expect, it } from 'vitest';
 import type { Json } from '../../../history/operation.ts';
 import { because } from '../../../history/reasons/reason.ts';
-import { reasonSchema } from '../../../history/schemas/reason.ts';
 import { planHunt } from '../../../series/hunt/processes/plan.ts';
 import type { Runner } from '../../../series/runner.ts';
 import { summarizeWithoutVerdict } from '../../../series/summary.ts';
@@ -38,64 +37,32 @@ function defineStore(methods: { readonly [name: string]: Method }): System {
 const BRIEF = { seed: 1, nodes: 1, clients: 4, faults: [], timeMs: 500, ratePerSecond: 200, recoveryMs: 2000 };
 const run = async (methods: Parameters<typeof defineStore>[0], fields: Partial<SpecInput>) =>
   (await runVirtualStore({ ...BRIEF, ...fields }, defineStore(methods))).verdict;
-const GUESSED_SCAN = { workload: 'scan', guessedWorkload: true };
 
-it.each<[string, Method, boolean]>([
-  ['fails', refuse, true],
-  ['lists only keys', (...args) => listRange(...args).map(([key]) => key), true],
-  ['hangs', hang, false],
-  ['finds nothing', () => [], false],
-  ['damages its keys', (...args) => listRange(...args).map(([key, value]) => [`${key}!`, value]), false],
-])('the preflight says whether a scan that %s is foreign', async (_, scan, isForeign) => {
-  const verdict = await run({ scan }, GUESSED_SCAN);
-  const { method } = reasonSchema.parse(verdict.codedReasons?.[0]).data;
-  expect({ outcome: verdict.outcome, isForeign: method === 'foreign' }).toEqual({ outcome: 'broken', isForeign });
+it.each<[string, Method]>([
+  ['fails', refuse],
+  ['lists only keys', (...args) => listRange(...args).map(([key]) => key)],
+  ['hangs', hang],
+  ['finds nothing', () => []],
+  ['damages its keys', (...args) => listRange(...args).map(([key, value]) => [`${key}!`, value])],
+])('a scan that %s is broken', async (_, scan) => {
+  expect((await run({ scan }, { workload: 'scan' })).outcome).toBe('broken');
 });
 
-it.each([
-  ['list-append', 'w', true],
-  ['rw-register', 'append', true],
-  ['list-append', 'nothing', false],
-  ['rw-register', 'nothing', false],
-])('for %s, whether a txn that keeps only %s is foreign: %s', async (workload, kept, isForeign) => {
-  const txn: Method = (rows, steps) =>
-    (steps as unknown as [string, string, Json][]).map(([f, key, value]) => {
-      if (f === kept) rows.set(key, f === 'w' ? value : [value]);
-      return [f, key, f === 'r' ? (rows.get(key) ?? null) : value];
-    });
-  const verdict = await run({ txn }, { workload });
-  const { method } = reasonSchema.parse(verdict.codedReasons?.[0]).data;
-  expect({ outcome: verdict.outcome, isForeign: method === 'foreign' }).toEqual({ outcome: 'broken', isForeign });
-});
-
-it('a scan that includes its end is a violation, although nobody named the workload', async () => {
+it('a scan that includes its end is a violation', async () => {
   const scan: Method = (rows, from, to) => listRange(rows, from, `${to}!`);
-  expect((await run({ scan }, { ...GUESSED_SCAN, timeMs: 100, ratePerSecond: 1 })).outcome).toBe('violation');
+  expect((await run({ scan }, { workload: 'scan' })).outcome).toBe('violation');
 });
 
-it.each([
-  { isForeign: true, testedEarlier: [], workloads: ['register'], spoiled: 0 },
-  { isForeign: true, testedEarlier: ['scan'], workloads: ['register', 'scan'], spoiled: 1 },
-  { isForeign: false, testedEarlier: [], workloads: ['register', 'scan'], spoiled: 1 },
-])('a hunt leaves out only a foreign method that never worked: %j', async ({ isForeign, testedEarlier, ...wanted }) => {
-  const failure = because('preflight-failed', {
-    name: 'scan',
-    call: '',
-    node: '',
-    got: '',
-    ...(isForeign && { method: 'foreign' }),
-  });
-  const runTrial: Runner['run'] = async (spec, { purpose, tally }) => {
-    const summary = summarizeWithoutVerdict(spec, spec.workload === 'scan' ? 'broken' : 'vacuous', failure);
-    const trial = { ...summary, purpose, methods: { offered: ['read', 'write', 'scan'], succeeded: [] } };
-    tally.add(trial);
-    return trial;
+it('a hunt takes each workload that the client has the methods for, and tries none beforehand', async () => {
+  const started: (boolean | undefined)[] = [];
+  const runTrial: Runner['run'] = async (spec, { onlyStart }) => {
+    started.push(onlyStart);
+    const summary = summarizeWithoutVerdict(spec, 'vacuous', because('no-operations'));
+    return { ...summary, methods: { offered: ['read', 'write', 'scan'], succeeded: [] } };
   };
-  const tally = new Tally();
   const target = { system: addSystem('map', defineStore({}), import.meta.dirname), ...own };
-  const runner: Pick<Runner, 'run' | 'capacity'> = { run: runTrial, capacity: () => 1 };
-  const { workloads } = await planHunt(target, runner as Runner, { tally, testedEarlier });
-  expect({ workloads, spoiled: tally.brokenOrUnknown.length }).toEqual(wanted);
+  const { workloads } = await planHunt(target, { run: runTrial } as Runner, { tally: new Tally() });
+  expect({ workloads, started }).toEqual({ workloads: ['register', 'scan'], started: [true] });
 });
 
 it.each<[string, () => unknown, string]>([
@@ -109,6 +76,7 @@ it.each<[string, () => unknown, string]>([
 
 it.each<[string, Parameters<typeof defineStore>[0], string]>([
   ['hangs', { delete: hang }, 'broken'],
+  ['fails', { delete: refuse }, 'broken'],
   ['answers false, and leaves the key', { delete: () => false }, 'violation'],
   [
     'makes the key unreadable',
@@ -120,9 +88,4 @@ it.each<[string, Parameters<typeof defineStore>[0], string]>([
   ],
 ])('a delete that %s is no gap', async (_, methods, outcome) => {
   expect((await run(methods, { deletes: true, timeMs: 100, ratePerSecond: 1 })).outcome).toBe(outcome);
-});
-
-it('a delete that is refused is a gap', async () => {
-  const { valid, coverage } = await run({ delete: refuse }, { deletes: true });
-  expect({ valid, gap: coverage?.noDeletes }).toEqual({ valid: true, gap: expect.stringContaining('not implemented') });
 });

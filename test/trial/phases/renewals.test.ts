@@ -25,24 +25,19 @@ it('a holder keeps its lease for many hold times, although its turns would come 
   expect(results.filter(Boolean).length).toBeGreaterThan(30);
 });
 
-it.each([
-  ['refuses', 'was not granted'],
-  ['only-confirms', 'did not extend'],
-])('a store that %s at a second acquire passes, with that gap', async (again, gap) => {
-  const { verdict } = await simulateTrial(specWith(again));
+it('a store that refuses a second acquire passes, with that gap', async () => {
+  const { verdict } = await simulateTrial(specWith('refuses'));
   expect(verdict.outcome).toBe('pass');
-  expect(verdict.coverage?.allowedGaps?.join()).toContain(gap);
+  expect(verdict.coverage?.allowedGaps?.join()).toContain('no lease was renewed');
 });
 
 it.each([
   ['hangs', 'unknown'],
   ['lowers-token', 'violation'],
+  ['only-confirms', 'violation'],
+  ['omits-token', 'broken'],
 ])('a store that %s at a second acquire is %s', async (again, outcome) => {
   expect((await simulateTrial(specWith(again))).verdict.outcome).toBe(outcome);
-});
-
-it('a client whose renewal returns no token is not asked to renew', async () => {
-  expect((await simulateTrial(specWith('omits-token'))).drive?.renewalObstacle).toContain('did not return its token');
 });
 
 it('a renewal that has no effect is a violation, also in a script and with listed operations', async () => {
@@ -52,7 +47,7 @@ it('a renewal that has no effect is a violation, also in a script and with liste
   const listed = ownSpec({ ...spec, operations: trial.drive!.performed.map(([client, count]) => [client, count]) });
   for (const { verdict } of [trial, await simulateTrial(script), await simulateTrial(listed)])
     expect(verdict.anomalies[0]?.shape).toBe('lease-held-twice');
-  const { verdict } = await simulateTrial(ownSpec({ ...script, options: { again: 'only-confirms' } }));
+  const { verdict } = await simulateTrial(ownSpec({ ...script, options: { again: 'extends' } }));
   expect(verdict.outcome).toBe('pass');
 });
 

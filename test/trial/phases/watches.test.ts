@@ -10,7 +10,7 @@ type Event = [revision: number, key: string, value: Json];
 /** Flaws wait until the preflight is over. */
 const FLAWED_FROM = 60;
 
-function defineFeed(habit: string) {
+function defineFeed(habit: string, leaderOnly: boolean) {
   const log: Event[] = [];
   // More than one try through each node takes.
   let refusalsLeft = 20;
@@ -20,6 +20,7 @@ function defineFeed(habit: string) {
   return defineSystem({
     name: 'feed',
     nodes: 3,
+    leaderOnly,
     command: () => ['true'],
     client({ id }) {
       let stream = { from: '', after: -1, sent: 0, openedAt: 0 };
@@ -72,18 +73,20 @@ function defineFeed(habit: string) {
   });
 }
 
-async function runFeed(habit: string) {
+async function runFeed(habit: string, leaderOnly = false) {
   const spec = { workload: 'watch', seed: 1, nodes: 3, clients: 9, faults: [], timeMs: 2000, ratePerSecond: 300 };
-  return (await runVirtualStore({ ...spec, recoveryMs: 3000 }, defineFeed(habit))).verdict;
+  return (await runVirtualStore({ ...spec, recoveryMs: 3000 }, defineFeed(habit, leaderOnly))).verdict;
 }
 
-it.each(['none', 'compacts', 'only-n3', 'n2-refuses-late', 'starts-late'])(
-  'a correct feed passes: %s',
-  async (habit) => {
-    const { outcome, reasons, anomalies } = await runFeed(habit);
-    expect({ outcome, reasons, anomalies }).toEqual({ outcome: 'pass', reasons: [], anomalies: [] });
-  },
-);
+it.each(['only-n3', 'n2-refuses-late'])('a feed that not every node serves must say so: %s', async (habit) => {
+  expect((await runFeed(habit)).reasons.at(-1)).toContain('leaderOnly: true');
+  expect((await runFeed(habit, true)).outcome).toBe('pass');
+});
+
+it.each(['none', 'compacts', 'starts-late'])('a correct feed passes: %s', async (habit) => {
+  const { outcome, reasons, anomalies } = await runFeed(habit);
+  expect({ outcome, reasons, anomalies }).toEqual({ outcome: 'pass', reasons: [], anomalies: [] });
+});
 
 it.each(['stops', 'stops-on-n2', 'old-streams-stop'])('a feed that stays silent is a violation: %s', async (habit) => {
   const { outcome, anomalies } = await runFeed(habit);

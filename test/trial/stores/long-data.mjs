@@ -15,7 +15,7 @@ export default defineNode({
       'none',
       'limits-requests',
       'limits-answers',
-      'fails-long-scans',
+      'scans-one-page',
       'n2-fails-long-keys',
       'hangs-on-long-deletes',
       'stalls-once',
@@ -30,7 +30,6 @@ export default defineNode({
       request({ f, key, value }, reply) {
         const isLong = key.length > LONG_BYTES;
         if (flaw === 'limits-requests' && `${key}${value}`.length > 400) return reply.notDone('request too large');
-        if (flaw === 'fails-long-scans' && f === 'scan' && isLong) return reply.notDone('bad bound');
         if (flaw === 'n2-fails-long-keys' && f === 'read' && isLong && host.id === 'n2')
           return reply.notDone('bad page');
         if (flaw === 'hangs-on-long-deletes' && f === 'delete' && isLong) return;
@@ -41,7 +40,7 @@ export default defineNode({
         if (f === 'scan') {
           const found = [...values].filter(isInRange).sort(([a], [b]) => (a < b ? -1 : 1));
           const isTooLarge = flaw === 'limits-answers' && JSON.stringify(found).length > 400;
-          return isTooLarge ? reply.notDone('answer too large') : reply.ok(found);
+          return isTooLarge ? reply.notDone('answer too large') : reply.ok(found.slice(0, flaw === 'scans-one-page' ? 8 : undefined));
         }
         if (f === 'delete') values.delete(key);
         else values.set(key, value);

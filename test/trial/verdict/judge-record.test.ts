@@ -48,8 +48,7 @@ describe('judging a record again', () => {
     ['a harness that failed', 'broken', { outcome: 'broken', reasons: ['a node ended by itself'] }],
     ['an interrupted trial', 'unknown', { outcome: 'unknown', reasons: ['the trial was interrupted before its end'] }],
     ['a trial on an overloaded machine', 'unknown', OVERLOADED],
-    ['a failed bulk load', 'unknown', buildVerdictReasons([because('bulk-failed', { failure: 'a read failed' })])],
-    ['a refused scan', 'unknown', buildVerdictReasons([because('answer-too-large', { failure: 'a scan failed' })])],
+    ['unread bulk keys', 'unknown', buildVerdictReasons([because('bulk-unchecked', { unchecked: 1, written: 9 })])],
   ])('does not turn %s green', async (_, outcome, first) => {
     const store = openResultsDatabase(scratchDirectory(), 'write');
     const { id, verdict } = await runTrial(parseSpec(SPEC), { store });

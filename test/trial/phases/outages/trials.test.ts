@@ -5,8 +5,8 @@ import { simulateUnrecorded } from '../../../../series/executors/unrecorded-run.
 import { buildScenarioSpec } from '../../../../series/hunt/scenario-spec.ts';
 import { findNeededFaults } from '../../../../series/shrink/blame/experiment.ts';
 import { judgeRerun } from '../../../../series/shrink/simulated-test.ts';
-import { simulateTrial } from '../../../../trial/simulate.ts';
 import { addFile, ownSpec } from '../../../own-definitions.ts';
+import { simulateAfterPreflight } from '../../with-preflight.ts';
 
 const system = fileURLToPath(new URL('../../stores/fixed-leader.mjs', import.meta.url));
 await addFile('system', system);
@@ -23,7 +23,9 @@ const fault = (kind: string, asked: object, durationMs: number, more = {}) => ({
 const ONE = { target: 'one' };
 
 async function simulate(flaw: string, fields: object) {
-  const trial = await simulateTrial(ownSpec({ ...BASE, timeMs: 1500, recoveryMs: 3000, options: { flaw }, ...fields }));
+  const trial = await simulateAfterPreflight(
+    ownSpec({ ...BASE, timeMs: 1500, recoveryMs: 3000, options: { flaw }, ...fields }),
+  );
   return { ...trial, result: trial.verdict.anomalies[0]?.shape ?? trial.verdict.outcome };
 }
 

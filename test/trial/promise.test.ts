@@ -1,0 +1,67 @@
+/** A store that keeps less than the whole promise is told the line for its system, and passes once it has that line. */
+
+import { expect, it } from 'vitest';
+import { parse } from 'yaml';
+import type { Json } from '../../history/operation.ts';
+import { defineSystem } from '../../systems/define/system.ts';
+import { runVirtualStore } from './virtual-store.ts';
+
+/** Throws if the store cannot do this call. */
+type Limit = (call: { node: string; key: string; value?: Json; isNew: boolean; size: number }) => unknown;
+
+function fail(): never {
+  throw new Error('HTTP 500');
+}
+
+function defineStore(limit: Limit, stated: object) {
+  const rows = new Map<string, Json>();
+  return defineSystem({
+    name: 'map',
+    nodes: 3,
+    command: () => ['true'],
+    ...stated,
+    client({ id: node }) {
+      const check = (key: string, value?: Json) =>
+        limit({ node, key, isNew: value !== undefined && !rows.has(key), size: rows.size, ...(value && { value }) });
+      return {
+        read: (key: string) => (check(key), rows.get(key) ?? null),
+        write: (key: string, value: Json) => void (check(key, value), rows.set(key, value)),
+      };
+    },
+  });
+}
+
+const SHAPES = { keyPrefixBytes: 62, valueBytes: [31, 100, 128, 4096], bulkKeys: 200, bulkKeyBytes: [16, 64, 300] };
+const TRIAL = { seed: 1, nodes: 3, clients: 6, faults: [], timeMs: 3000, ratePerSecond: 500, operationsPerKey: 10 };
+const run = async (limit: Limit, stated = {}) =>
+  (await runVirtualStore({ ...TRIAL, shapes: SHAPES }, defineStore(limit, stated))).verdict;
+
+const isLonger = (text: unknown, bytes: number): boolean => typeof text === 'string' && text.length > bytes;
+
+it.each<[string, Limit, RegExp]>([
+  ['takes only numbers', ({ value }) => typeof value === 'string' && fail(), /^limits: \{ valueBytes: 0 \}$/],
+  ['takes short values', ({ value }) => isLonger(value, 120) && fail(), /^limits: \{ valueBytes: 100 \}$/],
+  [
+    'takes short keys and values',
+    ({ key, value }) => (isLonger(key, 40) || isLonger(value, 200)) && fail(),
+    /^limits: \{ keyBytes: 32, valueBytes: 128 \}$/,
+  ],
+  ['has room for 100 keys', ({ isNew, size }) => isNew && size >= 100 && fail(), /^limits: \{ keyCount: \d+ \}$/],
+  ['serves only at its leader', ({ node }) => node !== 'n2' && fail(), /^leaderOnly: true$/],
+  ['writes only at its leader', ({ node, value }) => value && node !== 'n2' && fail(), /^leaderOnly: "writes"$/],
+])('a store that %s', async (_, limit, expected) => {
+  const { outcome, misunderstanding } = await run(limit);
+  const [, line = ''] = misunderstanding?.hint?.split('add this to the system: ') ?? [];
+  expect({ outcome, line }).toEqual({ outcome: 'broken', line: expect.stringMatching(expected) });
+  const stated = await run(limit, parse(line));
+  expect({ outcome: stated.outcome, reasons: stated.reasons }).toEqual({ outcome: 'pass', reasons: [] });
+});
+
+it('a node that must serve reads is not excused by leaderOnly: "writes"', async () => {
+  expect((await run(({ node }) => node !== 'n2' && fail(), { leaderOnly: 'writes' })).outcome).toBe('broken');
+});
+
+it('a stated limit is itself tried', async () => {
+  const { outcome } = await run(({ value }) => isLonger(value, 999) && fail(), { limits: { valueBytes: 1000 } });
+  expect(outcome).toBe('broken');
+});

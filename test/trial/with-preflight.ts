@@ -1,0 +1,7 @@
+import { findPreflight } from '../../series/executors/preflight-run.ts';
+import { type SimulatedTrial, simulateTrial } from '../../trial/simulate.ts';
+import type { CompleteSpec } from '../../trial/spec/schema.ts';
+
+/** Simulates a trial of hosted nodes from what their separate preflight has found, as a runner does. */
+export const simulateAfterPreflight = async (spec: CompleteSpec): Promise<SimulatedTrial> =>
+  simulateTrial(spec, { preflight: await findPreflight(spec) });
