@@ -4,7 +4,7 @@ import { describe, expect, it } from 'vitest';
 import type { SpecInput } from '../../trial/spec/schema.ts';
 import { gSet } from '../../workload/g-set.ts';
 import { addWorkload } from '../own-definitions.ts';
-import { runVirtualStore } from './virtual-store.ts';
+import { flawedSystem, runVirtualStore } from './virtual-store.ts';
 
 const converging = addWorkload('converging', { ...gSet, agreesInMs: 1000 });
 const oneKey = addWorkload('one-key', {
@@ -71,16 +71,12 @@ const ROWS: Record<string, Row[]> = {
     ['a missing login', { store: 'needs-login' }, /HTTP 401/],
     ['a missing login, without a preflight', { store: 'needs-login' }, /HTTP 401/, { clientsAfterMs: 0, schedule: [] }],
   ],
-  unknown: [
-    ['a node that cannot be read for convergence', { store: 'n3-refuses-reads', client: 'keyless' }, /final read of every node.*n3/, gossip],
-  ],
   vacuous: [
     ['operations that succeed only outside the faults', {}, /succeeded/, { schedule: killAll.map((kill) => ({ ...kill, at: 0 })), timeMs: 900, ratePerSecond: 10 }],
   ],
   pass: [
     ['answers 404 for a missing key', { store: '404', client: 'cas' }, /Pass/, { operationsPerKey: 4 }],
     ['has a client that returns undefined for it', { client: 'undefined-if-missing' }, /Pass/],
-    ['serves only at its leader, which moves', { store: 'leader-only+leader-moves' }, /Pass/, { nodes: 2 }],
     ['elects a leader long after its port opens', { store: 'slow-election' }, /Pass/],
     ['converges late', { store: 'lags', client: 'keyless' }, /Pass/, { workload: converging, schedule: [] }],
     ['needs an operator after a restart', { store: 'needs-operator', operator: true }, /Pass/],
@@ -96,4 +92,13 @@ describe.each(Object.entries(ROWS))('%s', (outcome, rows) => {
       const { verdict, sentence } = await runVirtualStore({ ...USUAL, options, recoveryMs, ...spec });
       expect({ outcome: verdict.outcome, sentence }).toEqual({ outcome, sentence: expect.stringMatching(expected) });
     });
+});
+
+it.each([
+  ['leader-only+leader-moves', 'plain', { nodes: 2, recoveryMs: 30_000 }, 'pass'],
+  ['n3-refuses-reads', 'keyless', { ...gossip, recoveryMs: 200 }, 'unknown'],
+])('a store that is %s is broken until it states leaderOnly', async (store, client, spec, outcome) => {
+  const fields = { ...USUAL, options: { store, client }, ...spec };
+  expect((await runVirtualStore(fields)).sentence).toContain('leaderOnly: true');
+  expect((await runVirtualStore(fields, { ...flawedSystem, leaderOnly: true })).verdict.outcome).toBe(outcome);
 });

@@ -24,8 +24,14 @@ function defineStore(limit: Limit, stated: object) {
       const check = (key: string, value?: Json) =>
         limit({ node, key, isNew: value !== undefined && !rows.has(key), size: rows.size, ...(value && { value }) });
       return {
-        read: (key: string) => (check(key), rows.get(key) ?? null),
-        write: (key: string, value: Json) => void (check(key, value), rows.set(key, value)),
+        read(key: string) {
+          check(key);
+          return rows.get(key) ?? null;
+        },
+        write(key: string, value: Json) {
+          check(key, value);
+          rows.set(key, value);
+        },
       };
     },
   });
@@ -53,8 +59,9 @@ it.each<[string, Limit, RegExp]>([
   const { outcome, misunderstanding } = await run(limit);
   const [, line = ''] = misunderstanding?.hint?.split('add this to the system: ') ?? [];
   expect({ outcome, line }).toEqual({ outcome: 'broken', line: expect.stringMatching(expected) });
+  // These nodes never talk to each other, which alone keeps a trial with one serving node from passing.
   const stated = await run(limit, parse(line));
-  expect({ outcome: stated.outcome, reasons: stated.reasons }).toEqual({ outcome: 'pass', reasons: [] });
+  expect(stated).toMatchObject({ valid: true, outcome: line.startsWith('leaderOnly: true') ? 'vacuous' : 'pass' });
 });
 
 it('a node that must serve reads is not excused by leaderOnly: "writes"', async () => {

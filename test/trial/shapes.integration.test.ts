@@ -129,7 +129,7 @@ it('a trial whose bulk keys were not all read does not pass', async () => {
 it.each([
   [{ flaw: 'loses-value', at: 128 }, { valueBytes: [128] }],
   [{ flaw: 'confuses-keys', at: 16 }, { keyPrefixBytes: 16 }],
-  [{ flaw: 'drops-rows', at: 200 }, { bulkKeys: 256 }],
+  [{ flaw: 'drops-rows', at: 200 }, { bulkKeys: 81 }],
 ])('shrinking keeps only the shapes that %j needs', async (options, shapes) => {
   const { best } = await searchSmallest(
     { spec: buildSpec(options, 400, { shapes: { ...HUNTED, keyPrefixBytes: 62, bulkKeys: 400 } }) },
@@ -156,7 +156,7 @@ it.each([
 
 it.each([
   [{ quirk: 'parses-keys' }, {}, /limits: \{ keyBytes: 0 \}/],
-  [{ room: 1000 }, {}, /limits: \{ keyCount: (1000|9\d\d) \}/],
+  [{ room: 1000 }, {}, /limits: \{ keyCount: 100\d \}/],
   [{ roomBytes: 300_000 }, {}, /limits: \{ /],
   [{ flaw: 'refuses-all-writes', at: 700 }, {}, /limits: \{ keyCount: \d+ \}/],
   [{ flaw: 'ignores-long-values', at: 4096 }, {}, /limits: \{ valueBytes: 4095 \}/],

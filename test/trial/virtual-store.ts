@@ -18,7 +18,7 @@ type Serve = (path: string, body: unknown) => Promise<[status: number, result: u
 
 const file = fileURLToPath(new URL('stores/system.mjs', import.meta.url));
 const folder = path.dirname(file);
-const flawedSystem: System = (await import(file)).default;
+export const flawedSystem: System = (await import(file)).default;
 const { startStore }: { startStore(host: object): Serve } = await import(path.join(folder, 'store.mjs'));
 
 const LATENCY_NS = 20 * MS;

@@ -342,7 +342,8 @@ export class Driver {
   }
 
   #hasFailed(): boolean {
-    return this.#result.outage !== undefined || this.#result.clientMismatch !== undefined;
+    const { outage, clientMismatch, finalReads } = this.#result;
+    return Boolean(outage ?? clientMismatch ?? finalReads?.unreadable);
   }
 
   /** A built-in workload is first tried with plain data, so that a mistake in the client is not taken for a limit. */

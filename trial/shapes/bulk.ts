@@ -5,9 +5,9 @@
  */
 
 import { listReads, rangeOf } from '../../history/declarations/keys-and-values.ts';
-import { storesValue } from '../../history/declarations/questions.ts';
+import { isDelete } from '../../history/declarations/questions.ts';
 import { MS } from '../../history/time-units.ts';
-import { pluralize } from '../../runtime/text.ts';
+import { joinWithAnd, pluralize } from '../../runtime/text.ts';
 import type { ClientAnswer } from '../../systems/running-system.ts';
 import type { NodeId } from '../../world/world.ts';
 import type { TrialClient, TrialContext } from '../phases/clients.ts';
@@ -76,21 +76,36 @@ export class BulkKeys {
     ];
     for (const stage of stages) {
       const failed = this.#hasProof() ? null : ((yield* stage) ?? (yield* this.#readSample()));
-      if (failed !== null) return failed.outage ? { outage: failed.outage } : this.#explain(failed);
+      const failure = failed && (yield* this.#explain(failed));
+      if (failure !== null) return failure;
     }
     for (const client of clients.all) clients.moveTo(client);
     return null;
   }
 
-  /** Each length has been tried before, so it is the number of keys that is new. */
-  #explain(failed: AnsweredCall): ShapeFailure {
-    const { spec, clients } = this.#trial;
+  /** Each length has been written before, so it is the number of keys that is new. Null if the call works after all. */
+  *#explain({ outage, ...failed }: FailedCall): Coroutine<ShapeFailure | null> {
+    const trial = this.#trial;
+    const { spec, clients } = trial;
+    const { invocation } = failed;
+    if (outage) return { outage };
+    // The store has acknowledged this key, so no limit excuses its read.
+    const unread = this.#keys.find(({ readCall }) => readCall === invocation);
+    if (unread !== undefined) {
+      clients.recordLate(unread.takeUnrecorded());
+      const lastRoundStart = clients.invoked;
+      const unreadable = unlessOk(
+        yield* readWithRetries(trial, clients.all[0] as TrialClient, invocation, clients.nodes),
+      );
+      return unreadable && { finalReads: { lastRoundStart, keysRead: 0, unreadable, judgeOptions: null } };
+    }
     const keyCount = this.result.written + this.#otherKeys.length + clients.changedKeys.size;
-    const lengths = describeLengths(clients.shaped?.encoding.lengthsOf(failed.invocation.key) ?? {});
-    // Only a write that fails shows how many keys fit.
-    const found = { keyCount: storesValue(failed.invocation) ? keyCount : Math.ceil(keyCount / 2) };
-    const hint = suggestLimits(spec, [...lengths, `${pluralize(keyCount, 'key')} in the store`], found);
-    return { clientMismatch: buildMismatch(this.#trial, failed, undefined, hint) };
+    const lengths = describeLengths(clients.shaped?.encoding.lengthsOf(invocation.key) ?? {});
+    const sent = [...lengths, `${pluralize(keyCount, 'key')} in the store`];
+    // A scan that fails shows only that its keys are too many.
+    const found = { keyCount: rangeOf(invocation) === null ? keyCount : Math.ceil(keyCount / 2) };
+    const hint = isDelete(invocation) ? `it was sent with ${joinWithAnd(sent)}` : suggestLimits(spec, sent, found);
+    return { clientMismatch: buildMismatch(trial, failed, undefined, hint) };
   }
 
   *#write(from: number, to: number): Coroutine<FailedCall | null> {

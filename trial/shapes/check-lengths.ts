@@ -48,7 +48,7 @@ export function* checkLengths(
     const keyBytes = keyPrefixBytes && keyPrefixBytes + PLAIN_KEY_BYTES_MAX;
     const steps = keys.listSteps(name, keyBytes);
     for (const [step, bytes] of steps.entries()) {
-      const lengths = { keyBytes, [name]: bytes };
+      const lengths = { ...(step > 0 && { keyBytes }), [name]: bytes };
       const failed = yield* insist(trial, keys.createAttempt(lengths, step === 0));
       if (failed === null) continue;
       if (failed.outage) return { outage: failed.outage };

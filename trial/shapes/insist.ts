@@ -3,6 +3,7 @@
 import type { PreflightMismatch } from '../../checker/verdict.ts';
 import type { TrialClient, TrialContext } from '../phases/clients.ts';
 import type { Coroutine } from '../phases/coroutine.ts';
+import type { FinalReads } from '../phases/final-reads.ts';
 import { type AnsweredCall, findServingNodes, type ProbeSurvey } from '../phases/probe.ts';
 import { awaitService, type RecoveryOutage } from '../phases/recovery.ts';
 
@@ -10,6 +11,7 @@ import { awaitService, type RecoveryOutage } from '../phases/recovery.ts';
 export interface ShapeFailure {
   readonly clientMismatch?: PreflightMismatch;
   readonly outage?: RecoveryOutage;
+  readonly finalReads?: FinalReads;
 }
 
 /** A call that kept failing. If the store then hung on plain writes too, there is also the outage. */

@@ -16,7 +16,7 @@ const WAITING_PHASES = 3;
 
 /** The limit for a stage of loading bulk keys, and how long their check may take beyond the recovery time. */
 export const BULK_LOAD_MS = 20_000;
-export const BULK_CHECK_MS = 30_000;
+export const BULK_CHECK_MS = 60_000;
 /** A write and a read of each, and deletes and further reads of some. */
 const CALLS_PER_BULK_KEY = 2.5;
 /** Those that try the lengths, and those of the spare keys. */
@@ -88,7 +88,7 @@ export function longestTrialMs(spec: CompleteSpec): number {
   const startMs = spec.nodes * (spec.startMs ?? spec.definitions.systems.get(spec.system)?.startMs ?? 0);
   const mainMs = spec.timeMs + (spec.overtimeMs ?? 0) + serviceWaitsMs(spec) + outageWaitsMs(spec) + clockWaitsMs(spec);
   const hasShapes = (spec.shapes ?? spec.valueBytes) !== undefined;
-  const shapesMs = hasShapes ? 7 * BULK_LOAD_MS + 2 * BULK_CHECK_MS + WAITING_PHASES * spec.recoveryMs : 0;
+  const shapesMs = hasShapes ? 7 * BULK_LOAD_MS + BULK_CHECK_MS + WAITING_PHASES * spec.recoveryMs : 0;
   return (
     startMs + shapesMs + mainMs + (1 + countFinalFaults(spec)) * WAITING_PHASES * spec.recoveryMs + spec.check.timeMs
   );

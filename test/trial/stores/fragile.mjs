@@ -61,7 +61,7 @@ export default defineNode({
         if (isLarge && flaw === 'refuses' && values.size > 3) return reply.notDone('full');
         if (isLarge && flaw === 'hangs') return;
         if (isLarge && flaw === 'exits') throw new Error('too long');
-        if (isLarge && flaw === 'exits-later' && values.size > 6) throw new Error('the checkpoint failed');
+        if (isLarge && flaw === 'exits-later' && values.size > 3) throw new Error('the checkpoint failed');
         if (isLarge && flaw === 'sticks' && values.size > 3) isDown = true;
         if (typeof value === 'string' && flaw === 'parses') value = Number.parseInt(value.slice(1), 10);
         if (isLarge && flaw === 'truncates') value = value.slice(0, 255);

@@ -1,4 +1,4 @@
-/* Keeps one value for each key, and follows a null pointer at its eighth large value (ONLY_SMALL: 30th value). */
+/* Keeps one value for each key, and follows a null pointer at its eighth large value. */
 
 #include <arpa/inet.h>
 #include <stdio.h>
@@ -18,11 +18,6 @@ int main(int argc, char **argv) {
   for (int peer; (peer = accept(listener, NULL, NULL)) >= 0; close(peer)) {
     char line[1024] = "";
     if (read(peer, line, sizeof line - 1) <= 0 || sscanf(line, "%d %n", &key, &start) != 1) continue;
-#ifdef ONLY_SMALL
-    static int small;
-    if (strlen(line) > 100 && dprintf(peer, "\"too large\"")) continue;
-    if (line[start] && ++small == 30) spill();
-#endif
     if (line[start]) strcpy(values[key], line + start);
     if (strlen(line) > 100 && ++large == 8) spill();
     dprintf(peer, "%s", *values[key] ? values[key] : "null");
