@@ -40,8 +40,9 @@ export async function runVirtualStore(fields: Partial<SpecInput>, system = flawe
       async stop() {},
     }));
     const advance = async (isOver: () => boolean): Promise<void> => {
-      // The client's promises must settle before time moves on.
-      for (await nextTurn(); !isOver(); await nextTurn()) clock.runNextEvent();
+      // The client's promises, and the immediates that they set, must settle before time moves on.
+      const settle = () => nextTurn().then(() => nextTurn());
+      for (await settle(); !isOver(); await settle()) clock.runNextEvent();
     };
     return { system: running, advance, stop };
   }).finally(() => fetching.mockRestore());

@@ -35,9 +35,10 @@ it.each([
   ['hangs', 'unknown'],
   ['lowers-token', 'violation'],
   ['only-confirms', 'violation'],
-  ['omits-token', 'broken'],
+  ['omits-token', 'unknown'],
 ])('a store that %s at a second acquire is %s', async (again, outcome) => {
-  expect((await simulateTrial(specWith(again))).verdict.outcome).toBe(outcome);
+  const { verdict } = await simulateTrial(specWith(again));
+  expect(verdict.outcome, verdict.reasons.join()).toBe(outcome);
 });
 
 it('a renewal that has no effect is a violation, also in a script and with listed operations', async () => {
