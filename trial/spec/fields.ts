@@ -116,7 +116,7 @@ export const FIELDS = {
   },
   largeValues: {
     flag: '--no-large-values',
-    help: 'keep keys and values short and few (default: some seeds of a hunt have long ones, and thousands of keys)',
+    help: 'keep keys and values short and few (default: some seeds of a hunt have long ones, and thousands of keys, within the limits of the system)',
     toField: (largeValues: boolean) => (largeValues ? undefined : false),
     print: (largeValues: boolean, flag) => (largeValues ? [] : [flag]),
   },

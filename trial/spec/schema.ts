@@ -176,13 +176,12 @@ export const specSchema = z.strictObject({
    */
   deletes: z.boolean().optional(),
   /**
-   * In the workload `lease`, one client keeps renewing a lease and another competes for it, if the preflight shows that
-   * the client can renew. Default: true.
+   * In the workload `lease`, one client keeps renewing a lease and another competes for it. Default: true.
    */
   renewals: z.boolean().optional(),
   /**
-   * The store gets long keys, long values and many keys, as far as a preflight shows that it takes them. The history
-   * keeps short keys and small numbers. A user's workload is left as it is.
+   * The store gets long keys, long values and many keys, within the system's `limits`. The history keeps short keys
+   * and small numbers. A user's workload gets them only if it declares its operations, and gets no bulk keys.
    */
   shapes: shapesSchema.optional(),
   /** In the workloads `register` and `lin-kv`, each value is a text of this many bytes, unless `shapes` is set. */

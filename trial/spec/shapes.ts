@@ -15,8 +15,8 @@ export const shapesSchema = z.strictObject({
   /** The store gets each value as a text with one of these lengths. */
   valueBytes: lengthsSchema(SHORTEST_VALUE_BYTES, 500_000).optional(),
   /**
-   * In `register` and `lin-kv`, this many further keys are written before the faults, and some are deleted again. All
-   * are read at the end. The history has only those that were wrong.
+   * In `register`, `lin-kv` and `scan`, this many further keys are written before the faults, and some are deleted
+   * again. All are read at the end. The history has only those that were wrong.
    */
   bulkKeys: z.number().int().min(1).max(50_000).optional(),
   /** The lengths of the bulk keys. They differ only in their last bytes. */
