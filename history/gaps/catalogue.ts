@@ -89,7 +89,7 @@ export const GAPS = {
   ],
   methods: ({ list }: Missing) => [
     `untested methods: ${list}`,
-    'test longer, or name a workload that calls them with --workload',
+    'give the client those that the store has, and test longer or with a --workload that calls them',
   ],
   'no-overlap': () => ['hardly any operations overlapped', 'raise --rate or --clients'],
   'no-renewal': (why: string) => [`no lease was renewed, because ${why}`, 'change that to test renewals'],

@@ -13,12 +13,7 @@ import { allLinks, type DirectedLink, type LinkCounts, type NodeId, type RuledLi
 import type { Addresses, NetworkConfig, NodePorts } from '../control.ts';
 import { buildSetHostNameCommand } from '../host-names.ts';
 
-/** The preflight of a trial's shapes has a system of its own, which leaves its bridge, ports and rules behind. */
 const BRIDGE_SCRIPT = `
-  for link in $(ip -o link show | grep -Eo '^[0-9]+: (ordeal|port[0-9]+)' | cut -d' ' -f2); do
-    ip link delete "$link" 2>/dev/null || true
-  done
-  nft delete table bridge ordeal 2>/dev/null || true
   ip link set lo up
   ip link add name ordeal type bridge mcast_snooping 0
   ip link set ordeal up
