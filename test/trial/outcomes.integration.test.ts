@@ -58,9 +58,9 @@ describe.concurrent('a store', () => {
   it('whose server goes to the background is broken', async () =>
     expect(await runWith({ options: { launcher: 'background' }, recoveryMs: 200 })).toMatch(/^broken.*foreground/));
 
-  it('whose nodes never meet is vacuous', async () =>
+  it('whose nodes never meet is broken', async () =>
     expect(await runWith({ options: { store: 'never-meets' }, nodes: 2, schedule: [] })).toMatch(
-      /^vacuous.*no peer connected/,
+      /^broken.*no peer connected/,
     ));
 
   it('that is started by a script passes', async () =>

@@ -16,6 +16,8 @@ import { buildMismatch } from './mismatch.ts';
 import type { PreflightPause } from './preflight-retries.ts';
 import { type AnsweredCall, findServingNodes, findUnexcusedCall, type ProbeSurvey, probeNodes } from './probe.ts';
 
+export const EVERY_NODE_SERVES = 'every node to serve, or its client to say NotDone';
+
 /** A follower may need a moment to learn of its leader. */
 const SURVEY_PAUSE_NS = 250 * MS;
 /** One node serves already, so the others get only this share of the recovery time: by default, a failover or more. */
@@ -107,5 +109,5 @@ function explainFailure(trial: TrialContext, failed: AnsweredCall, survey: Probe
       ? ['takes writes', '"writes"']
       : ['serves', 'true'];
   const hint = `if only the leader ${what}, add this to the system: leaderOnly: ${value}`;
-  return buildMismatch(trial, failed, 'every node to serve, or its client to say NotDone', hint);
+  return buildMismatch(trial, failed, EVERY_NODE_SERVES, hint);
 }

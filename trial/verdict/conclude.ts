@@ -32,6 +32,7 @@ import { resolveOperations } from '../../workload/registry.ts';
 import type { RefusedCall } from '../../world/refused-call.ts';
 import type { InvariantViolation } from '../../world/simulator/watch.ts';
 import type { DriveResult } from '../phases/driver.ts';
+import { EVERY_NODE_SERVES } from '../phases/serving-nodes.ts';
 import { summarizeShapes } from '../shapes/summary.ts';
 import { systemOf, workloadOf } from '../spec/definitions.ts';
 import { lacksHoldTime } from '../spec/hold-time.ts';
@@ -239,6 +240,9 @@ function hasRunToEnd(spec: CompleteSpec, { abandoned, clientMismatch, neverServe
 function whyPreflightFailed({ spec, drive, unconnected = [] }: Assessment): Reasons | false {
   if (drive?.clientMismatch === undefined) return false;
   const reasons = preflightReasons(drive.clientMismatch);
+  // Nodes that have never met look like followers that serve nothing.
+  if (drive.clientMismatch.expected === EVERY_NODE_SERVES && unconnected.length === spec.nodes)
+    return [...reasons, NO_PEER_CONNECTED];
   if (systemOf(spec).roles === undefined || unconnected.length === 0) return reasons;
   return [...reasons, `${describeNeverConnected(unconnected)}: see the logs under "nodes" in the results folder`];
 }

@@ -4,11 +4,11 @@ import { chmodSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { afterAll } from 'vitest';
-import { simulateTrial } from '../../../../trial/simulate.ts';
 import { BUILT_IN_DEFINITIONS } from '../../../../trial/spec/definitions.ts';
 import type { SpecInput } from '../../../../trial/spec/schema.ts';
 import { parseSpec } from '../../../../trial/spec/spec.ts';
 import { withFile } from '../../../../trial/spec/user-files.ts';
+import { simulateAfterPreflight } from '../../../trial/with-preflight.ts';
 
 /** It is removed after the file's tests. */
 export function createTemporaryFolder(): string {
@@ -30,6 +30,6 @@ export async function prepareSimulation(node: string, common: Partial<SpecInput>
   const usual = { system: 'maelstrom', world: 'simulator', nodes: 3, timeMs: 1500, ratePerSecond: 60, bursts: true };
   return (more: Partial<SpecInput> = {}) => {
     const options = { node, ...common.options, ...more.options };
-    return simulateTrial(parseSpec({ ...usual, seed: 1, ...common, ...more, options, definitions }));
+    return simulateAfterPreflight(parseSpec({ ...usual, seed: 1, ...common, ...more, options, definitions }));
   };
 }
