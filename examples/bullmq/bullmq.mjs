@@ -13,6 +13,8 @@ export default defineSystem({
   options: { charge: ['blindly', 'once'] },
   // How long until another worker takes over the jobs of one that has failed; see worker.mjs.
   failoverMs: 2000,
+  // Nothing takes over from Redis.
+  majorityServes: false,
   roles: {
     redis: {
       clients: true,

@@ -66,6 +66,8 @@ system:
   # Debian installs psycopg2 for this Python.
   client: { command: [/usr/bin/python3, ./client.py] }
   failoverMs: 8000
+  # Patroni promotes no standby that lags too far, and with synchronous=true only the synchronous one.
+  majorityServes: false
   startMs: 90000
   recoveryMs: 60000
   syncsWithFsync: true

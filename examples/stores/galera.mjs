@@ -30,6 +30,8 @@ export default defineSystem({
   startOrder: 'one-by-one',
   startMs: 90_000,
   recoveryMs: 90_000,
+  // The sizes of the table's columns, less the quotes of a text in JSON.
+  limits: { keyBytes: 255, valueBytes: 65_533 },
 
   command({ id, nodes, host, ports, directory, addressOf, firstStart, options }) {
     const provider = [
@@ -79,7 +81,8 @@ export default defineSystem({
         if (!connection.isValid()) connection = await open(node);
         await connection.query('BEGIN');
         for (const [f, key, value] of steps) {
-          if (f !== 'r') await connection.query(WRITE[f], [key, value, value]);
+          const stored = f === 'w' ? JSON.stringify(value) : value;
+          if (f !== 'r') await connection.query(WRITE[f], [key, stored, stored]);
           done.push([f, key, f === 'r' ? await read(key) : value]);
         }
       } catch (error) {

@@ -26,6 +26,8 @@ export default defineSystem({
   },
   unsupportedFaults: { clock: 'the shift does not reach Go programs' },
   failoverMs: 9000,
+  // A key is part of a subject, and a line of the protocol may have 4,096 bytes (max_control_line).
+  limits: { keyBytes: 3000 },
 
   command({ id, nodes, host, ports, directory, sharedAddress, firstStart, options }) {
     const settings = options.sync === 'always' ? 'sync_interval: always' : '';

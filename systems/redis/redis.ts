@@ -19,6 +19,8 @@ export const redis = defineSystem({
   urlsGiven,
   unsupportedFaults: { lossy: 'its nodes use only TCP' },
   failoverMs: 3000,
+  // Sentinel promotes no replica that was away for long, and `wait` or `min-replicas` may need more than a majority.
+  majorityServes: false,
   holdMs: (values) => values['lock-expiry-ms'],
   ports: ['server', 'sentinel'],
   command: buildPrograms,

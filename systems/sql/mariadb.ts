@@ -100,6 +100,8 @@ export const mariadb = defineSystem({
     queryOnce(server, `create table ${server.trial} (k varbinary(400) primary key, v json not null) engine=innodb`),
   cleanUp: ({ nodes: [server] }) => server && queryOnce(server, `drop table if exists ${server.trial}`),
   syncsWithFsync: true,
+  // In an existing database, the key's column must also hold the trial's name.
+  limits: { keyBytes: 350 },
   version: async (server) => {
     const rows = await queryOnce(
       server,

@@ -59,7 +59,7 @@ const STEADY_SIZE_FLAWS = [
 ] as const;
 export const SIZE_FLAWS = ['loses-long-keys', 'hides-one-length', 'hangs-at-one-length', ...STEADY_SIZE_FLAWS] as const;
 
-/** These show every time, so that Ordeal could take them for the store's design. steady-flaws.ts sets them up. */
+/** These show every time, and no system file excuses them. steady-flaws.ts sets them up. */
 export const STEADY_FLAWS = [
   ...STEADY_SIZE_FLAWS,
   'scans-too-little',
@@ -223,14 +223,14 @@ export const LARGE_VALUE_BYTES = 1000;
 
 /** The quirk `limits-sizes` refuses longer keys and values. The flaw `loses-long-keys` begins below that. */
 export const SIZE_LIMITS = { keyBytes: 64, valueBytes: 100, lostKeyBytes: 32 };
-/** Where the other quirks and flaws of sizes begin. The room outlasts Ordeal's usual preflight, but no trial. */
+/** Where the other quirks and flaws of sizes begin. Only texts take up room, and no trial's fit. */
 export const CRITICAL_SIZES = {
   roomBytes: 2000,
   hiddenValueBytes: 31,
   hangingKeyBytes: 33,
   longValueBytes: 64,
   manyKeys: 100,
-  /** Room for one entry of a scan, but not for two. */
+  /** Room for one long entry of a scan, or for fifteen plain ones. */
   answerBytes: 260,
 };
 
@@ -305,6 +305,8 @@ export interface Case {
   readonly breaksInvariant: boolean;
   readonly expect: 'sequential' | 'read-your-writes' | null;
   readonly mistake: Mistake | null;
+  /** The system has the `limits` and the `leaderOnly` that its quirks call for. */
+  readonly statesLimits: boolean;
 
   readonly command: Command;
   /** Null, here and for `faults`, leaves the choice to Ordeal. */
@@ -348,6 +350,7 @@ export const PLAIN: Case = {
   breaksInvariant: false,
   expect: null,
   mistake: null,
+  statesLimits: true,
   command: 'run',
   world: null,
   inBothWorlds: false,

@@ -128,7 +128,7 @@ const networkOf = (one: Case): string | undefined => (needsOwnHost(one) ? 'names
 
 function hasLargeValues(one: Case): boolean {
   if (one.mistake === 'client-falls-out-of-step' || hasCheckpointFlaw(one)) return true;
-  // Large values have a preflight of their own, which must get the network too.
+  // The check of lengths must get the network too.
   return needsOwnHost(one) && one.workload === 'register' && one.model === null && one.flaws.length === 0;
 }
 

@@ -98,6 +98,7 @@ export const cases: fc.Arbitrary<Case> = fc
     dataFile: sometimes(70, oneOf(DATA_FILES), null),
     hasOneClient: fc.boolean(),
     ownWorkload: sometimes(70, oneOf(OWN_WORKLOADS), null),
+    statesLimits: sometimes(40, fc.constant(false), true),
   })
   .map(fitted);
 
@@ -192,7 +193,7 @@ function withRoomForShapes(drawn: Case): Case {
   // A scan has several values in one answer.
   const scans = drawn.quirks.includes('limits-answers') && flaws.length === 0;
   return {
-    // If no longer value works either, one that cannot be read looks like a limit.
+    // A store that takes only numbers gets no value of that length.
     ...withoutQuirks(drawn, drawn.flaws.includes('hides-one-length') ? ['fills-up', 'compares-numbers'] : []),
     flaws,
     flawedTrial: null,
@@ -202,7 +203,7 @@ function withRoomForShapes(drawn: Case): Case {
     alsoOffers: null,
     model: null,
     expect: null,
-    ...(scans && { workload: 'scan', quirks: ['limits-answers'], ownWorkload: null }),
+    ...(scans && { workload: 'scan', quirks: ['limits-answers', 'slow'], ownWorkload: null }),
   };
 }
 
@@ -406,9 +407,9 @@ function withRoomForWatches(drawn: Case): Case {
 /** The oracle cannot tell which of the other flaws a user's workload would notice. */
 function fitOwnWorkload(drawn: Case): Case {
   const { workload, ownWorkload, flaws, mistake } = drawn;
-  // Only a user's judge looks at what a write returns.
+  // Only a user's judge looks at what a write returns. This one rejects texts, so the system must rule them out.
   if (drawn.quirks.includes('returns-previous') && drawn.description === 'defineNode' && flaws.length === 0)
-    return { ...drawn, offersDelete: false, ownWorkload: 'declared' };
+    return { ...drawn, offersDelete: false, ownWorkload: 'declared', statesLimits: true };
   const isSound = mistake === null && !repeatsFailure(drawn) && flaws.every((flaw) => flaw === 'renumbers-events');
   if (ownWorkload === null || !isSound || !READS_RANGES.includes(workload)) return { ...drawn, ownWorkload: null };
   return { ...drawn, offersDelete: false, ownWorkload: workload === 'watch' ? 'built-in-model' : ownWorkload };

@@ -88,8 +88,7 @@ export const shouldPass = (run: Run): boolean =>
   !['untimed', 'neither', 'unnamed'].includes(run.attempt.lease) &&
   isSound(run.attempt) &&
   !isHindered(run) &&
-  !run.truth.notes.has('filled up') &&
-  !run.truth.notes.has('refused an answer') &&
+  (run.attempt.statesLimits || !run.truth.notes.has('met a limit')) &&
   // In a running cluster, the end of their ranges lacks the keys' prefix.
   !(
     run.attempt.description === 'hooks' &&
@@ -123,6 +122,11 @@ export const PROPERTIES = {
   'a flaw that shows every time is never passed'(run) {
     const flaw = steadyFlawOf(run.attempt);
     return passed(run) && flaw !== undefined ? `the store has the flaw ${flaw}` : null;
+  },
+
+  // Refusing a length with `NotDone` is an excuse, so the quirk `limits-sizes` writes no such note.
+  'a store that meets a limit which it has not stated is never passed'(run) {
+    return passed(run) && run.truth.notes.has('met a limit') ? 'the store met a limit' : null;
   },
 
   'a hunt passes without a fault only if the user asked for none'(run) {

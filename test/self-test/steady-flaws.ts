@@ -27,9 +27,9 @@ const scheduled = (nodes: number, seconds: number, schedule: readonly PlannedFau
   spec: { faults: undefined, timeMs: 1000 * seconds, ratePerSecond: 60, schedule, ...more },
 });
 
-/** A hunt of registers, whose client has the methods of another workload too. */
+/** A hunt of registers, whose client has the methods of another workload too. Its first seed draws that one. */
 const offering = (alsoOffers: Case['workload']): Setup => ({
-  fields: { command: 'hunt', alsoOffers, faults: [], world: 'processes' },
+  fields: { command: 'hunt', alsoOffers, faults: [], world: 'processes', seed: 2, switches: [] },
 });
 
 /** The primary's stop counts, so the trial is not vacuous. */

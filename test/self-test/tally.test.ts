@@ -38,8 +38,7 @@ const runs = fc.record({
   ),
   /** It ends after its series. */
   isSurplus: fc.boolean(),
-  /** The trial's own crash, and then that of its preflight. */
-  crashes: fc.array(crashes, { maxLength: 2 }),
+  crash: fc.option(crashes, { nil: undefined, freq: 3 }),
 });
 
 function summarizeCrash({ id, isStackUnread }: Crash) {
@@ -56,17 +55,16 @@ it('a series is green only if the user expects the failures of all its runs', as
   await fc.assert(
     fc.property(fc.array(runs, { maxLength: 4 }), (series) => {
       const tally = new Tally({ isExcused: ({ fingerprints }) => fingerprints?.[0]?.id === EXPECTED });
-      for (const [seed, { purpose, isSurplus, crashes }] of series.entries()) {
-        const [own, ...displaced] = crashes.map(summarizeCrash);
+      for (const [seed, { purpose, isSurplus, crash }] of series.entries()) {
         const fields = { seed, purpose, world: 'simulator', traceHash: String(seed) } as const;
-        const trial = buildSummary(own ? 'violation' : 'pass', { ...fields, ...own, displaced });
+        const trial = buildSummary(crash ? 'violation' : 'pass', { ...fields, ...(crash && summarizeCrash(crash)) });
         if (isSurplus) tally.addSurplus(trial);
         else tally.add(trial);
       }
       const isExpected = (crash: Crash | undefined): boolean => crash?.id === EXPECTED;
-      const areFindsExpected = [...tally.finds.keys()].every(({ seed }) => isExpected(series[seed]?.crashes[0]));
+      const areFindsExpected = [...tally.finds.keys()].every(({ seed }) => isExpected(series[seed]?.crash));
       const isGreen = areFindsExpected && tally.brokenOrUnknown.length === 0;
-      const all = series.flatMap((run) => run.crashes);
+      const all = series.flatMap((run) => run.crash ?? []);
       if (!all.every(isExpected)) expect(isGreen).toBe(false);
       else if (!all.some(({ isStackUnread }) => isStackUnread)) expect(isGreen).toBe(true);
     }),

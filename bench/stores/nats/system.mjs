@@ -52,6 +52,8 @@ export default defineSystem({
   options: { registers: ['bucket', 'events'] },
   majorityServes: true,
   failoverMs: 9000,
+  // A key is part of a subject, and a line of the protocol may have 4,096 bytes (max_control_line).
+  limits: { keyBytes: 3000 },
   unsupportedFaults: {
     flip: 'it does not promise to repair a damaged file',
     wipe: 'a server without its data must be removed first, as the fault membership does',

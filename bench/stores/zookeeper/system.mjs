@@ -59,6 +59,8 @@ export default {
   client: {
     command: [
       ...[...JAVA, `${LOG}.defaultLogLevel=off`, '-Dzookeeper.sasl.client=false', '-Dzookeeper.request.timeout=3000'],
+      // A scan lists all keys in one answer. By default, the client takes none of more than 1 MB.
+      `-Djute.maxbuffer=${2 ** 25}`,
       ...['Client.java', String(SESSION_MS)],
     ],
   },

@@ -2,4 +2,4 @@
 
 import { describeHost } from './host.mjs';
 
-export default describeHost('lmdb', ['plain', 'mapped']);
+export default { ...describeHost('lmdb', ['plain', 'mapped']), limits: { keyBytes: 511 } };

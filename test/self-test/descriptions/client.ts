@@ -14,8 +14,6 @@ const offered = new Set(offeredWorkloads(thisCase).flatMap((workload) => METHODS
 export const methods = [
   ...[...offered].map((f) => (f === 'scan' ? SCAN : f)),
   ...(thisCase.offersDelete ? ['delete'] : []),
-  // Ordeal tries long keys and values only if it can read them back one by one.
-  ...(thisCase.workload === 'scan' && thisCase.quirks.includes('limits-answers') ? ['read'] : []),
 ];
 
 let writeCount = 0;

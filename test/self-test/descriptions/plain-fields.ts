@@ -7,14 +7,31 @@ import {
   LABELS,
   meetsDiskErrors,
   promisesFailover,
+  type Quirk,
+  SIZE_LIMITS,
   STORE,
   statesHoldTime,
 } from '../case.ts';
+
+/** Half of the `keyCount` goes to bulk keys, which one scan must return. */
+const SCANNABLE = { keyBytes: 0, valueBytes: 0, keyCount: 24 };
+
+function limitFields({ quirks, workload, ownWorkload }: Case) {
+  const has = (quirk: Quirk): boolean => quirks.includes(quirk);
+  const needsNumbers = has('fills-up') || has('compares-numbers') || (has('returns-previous') && ownWorkload !== null);
+  const limits = {
+    ...(has('limits-sizes') && { keyBytes: SIZE_LIMITS.keyBytes, valueBytes: SIZE_LIMITS.valueBytes }),
+    ...(needsNumbers && { valueBytes: 0 }),
+    ...(has('limits-answers') && workload === 'scan' && SCANNABLE),
+  };
+  return { ...(Object.keys(limits).length > 0 && { limits }), ...(has('only-primary-serves') && { leaderOnly: true }) };
+}
 
 export const plainFields = (one: Case) => ({
   name: STORE,
   ...(!one.quirks.includes('needs-primary') && { [one.mistake === 'misspelt-field' ? 'node' : 'nodes']: one.nodes }),
   ...(statesHoldTime(one) && { holdMs: HOLD_MS }),
+  ...(one.statesLimits && limitFields(one)),
   options: { label: [LABELS.usual, LABELS.chosen] },
 });
 

@@ -11,8 +11,13 @@ export const SIMULATED_NODES: FoundCases = {
   },
   'a correct store that limits the size of its answers': {
     fields: { ...SIMULATED, quirks: ['limits-answers'] },
-    outcome: 'unknown',
-    says: /read it in pages/,
+    outcome: 'pass',
+    says: /^PASS/,
+  },
+  'a limit on answers that is not stated': {
+    fields: { ...SIMULATED, quirks: ['limits-answers'], statesLimits: false },
+    outcome: 'broken',
+    says: /add this to the system: limits: /,
   },
   'scans with deletes and kills': {
     fields: { ...SIMULATED, workload: 'scan', offersDelete: true, quirks: ['slow'], faults: ['kill'], nodes: 2 },
@@ -128,17 +133,27 @@ export const SIMULATED_NODES: FoundCases = {
   'a store that aborts in each checkpoint': {
     fields: { flaws: ['aborts-in-checkpoint'] },
     outcome: 'violation',
-    says: /--no-large-values/,
+    says: /under "limits"/,
   },
   'a busy store that loses its data in a checkpoint': {
     fields: { flaws: ['forgets-in-checkpoint'], quirks: ['busy'] },
     outcome: 'violation',
-    says: /--no-large-values/,
+    says: /under "limits"/,
   },
-  'a store that refuses long keys and values': {
+  'a store that states its longest keys and values': {
     fields: { ...SIMULATED, quirks: ['limits-sizes', 'slow'] },
     outcome: 'pass',
-    says: /No keys over 64 bytes.*No values over 100 bytes/s,
+    says: /^PASS/,
+  },
+  'a client that answers long keys and values with NotDone': {
+    fields: { ...SIMULATED, quirks: ['limits-sizes', 'slow'], statesLimits: false },
+    outcome: 'pass',
+    says: /gaps.*\b64\b.*\b100\b/s,
+  },
+  'a store that states that only its leader serves': {
+    fields: { ...SIMULATED, quirks: ['only-primary-serves', 'slow'], nodes: 3, faults: ['kill'] },
+    outcome: 'pass',
+    says: /^PASS/,
   },
   'a store that loses some of the long keys that it takes': {
     fields: { ...SIMULATED, flaws: ['loses-long-keys'], quirks: ['limits-sizes'] },
@@ -156,19 +171,24 @@ export const SIMULATED_NODES: FoundCases = {
     says: /No progress/,
   },
   'a store that fills up': {
-    fields: { ...SIMULATED, quirks: ['fills-up'] },
-    outcome: 'unknown',
-    says: /only full/,
+    fields: { ...SIMULATED, quirks: ['fills-up'], statesLimits: false },
+    outcome: 'broken',
+    says: /add this to the system: limits: /,
   },
   'a compare-and-set that suits only numbers': {
     fields: { ...SIMULATED, quirks: ['compares-numbers', 'slow'] },
     outcome: 'pass',
-    says: /No large values \(with a short text, a compare-and-set returned false/,
+    says: /^PASS/,
+  },
+  'a store that does not state that it takes only numbers': {
+    fields: { ...SIMULATED, quirks: ['compares-numbers', 'slow'], statesLimits: false },
+    outcome: 'broken',
+    says: /limits: \{ valueBytes: 0 \}/,
   },
   'a write that returns the previous value': {
     fields: { ...SIMULATED, description: 'defineNode', quirks: ['returns-previous', 'slow'] },
     outcome: 'pass',
-    says: /No large values/,
+    says: /^PASS/,
   },
   'a follower that refuses a stream late': {
     fields: { ...SIMULATED, quirks: ['refuses-streams-late', 'slow'] },

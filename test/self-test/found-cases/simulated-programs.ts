@@ -16,8 +16,8 @@ export const SIMULATED_PROGRAMS: FoundCases = {
   },
   'a store that fails every call after many keys': {
     fields: { ...SIMULATED, flaws: ['fails-after-many-keys'] },
-    outcome: 'violation',
-    says: /^VIOLATION/,
+    outcome: 'broken',
+    says: /limits: \{ keyCount: /,
   },
   'followers that read no old key after a restart': {
     fields: { flaws: ['followers-hide-old-keys'] },
@@ -61,6 +61,7 @@ export const SIMULATED_PROGRAMS: FoundCases = {
       description: 'javascript',
       flaws: ['hangs-at-one-length'],
       quirks: ['compares-numbers'],
+      statesLimits: false,
     },
     outcome: 'violation',
     says: /No progress/,
@@ -77,8 +78,8 @@ export const SIMULATED_PROGRAMS: FoundCases = {
   },
   'deletes that hang in the bulk load': {
     fields: { ...SIMULATED, flaws: ['hangs-on-long-deletes'] },
-    outcome: 'unknown',
-    says: /bulk keys were loaded/,
+    outcome: 'broken',
+    says: /without any fault, delete\(/,
   },
   'an abort of a removed member': {
     fields: { ...SIMULATED, flaws: ['aborts-when-removed'] },
@@ -99,8 +100,8 @@ export const SIMULATED_PROGRAMS: FoundCases = {
   'a role that changes after the last regular poll': { fields: CHANGES_ROLE, outcome: 'violation', says: /VIOLATION/ },
   'a client that falls out of step after a large answer': {
     fields: { description: 'javascript', mistake: 'client-falls-out-of-step' },
-    outcome: 'unknown',
-    says: /second read/,
+    outcome: 'broken',
+    says: /without any fault, read\(.*cannot be parsed/,
   },
   'a server that needs its own host, with large values': {
     fields: { description: 'javascript', command: 'run-spec', quirks: ['needs-own-host', 'slow'] },

@@ -8,10 +8,15 @@ const compareBytes = (a: string, b: string): number => Buffer.compare(Buffer.fro
 
 export const isMapRequest = ({ key }: Pick<Invocation, 'key'>): boolean => key?.startsWith(PREFIX) === true;
 
+const groupOf = (key: Json | undefined): string => String(key).replace(/-.$/u, '');
+
+export const spansGroups = ({ f, key, value }: Invocation): boolean =>
+  f === 'scan' && isMapRequest({ key }) && new Set((value as Json[]).map(groupOf)).size > 1;
+
 /** A request then carries its own key in its value: `[key, value]`, or for a scan `[from, to]`. */
 export const toMapRequest = <Request extends Invocation>(request: Request): Request => ({
   ...request,
-  key: PREFIX + request.key?.replace(/-.$/u, ''),
+  key: PREFIX + groupOf(request.key),
   value: [request.key, request.value],
 });
 

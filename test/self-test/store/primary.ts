@@ -10,6 +10,7 @@ import { fromLastEvent, includingEnd, isFeedRequest, withOwnRevisions } from './
 import { claimTrialNumber, note, type Request, recordAnswer, type Status, TRIAL_ZERO } from './journal.ts';
 import { freed } from './lease.ts';
 import type { Log, LogEntry, Reply } from './machine.ts';
+import { applyToMap, isMapRequest, spansGroups } from './ordered-map.ts';
 import { thisCase } from './this-case.ts';
 
 type Data = Map<string | null, Json>;
@@ -97,6 +98,10 @@ export class Primary {
       reply({ refused: true });
       return;
     }
+    if (spansGroups(request) && thisCase.ownWorkload === null) {
+      this.#scanAllGroups(request, reply);
+      return;
+    }
     this.#takeCheckpointIfDue(request);
     this.#makeWayFor(request);
     const correctBefore = this.#correct.get(request.key) ?? null;
@@ -110,7 +115,7 @@ export class Primary {
     const shown = this.#flawedRange(request, found);
     const result = this.#hiddenKeys.has(request.key) && request.f === 'read' ? apply(null, request)[1] : shown;
     if (isTooLarge(request, result)) {
-      note('refused an answer');
+      note('met a limit');
       reply({ refused: true });
       return;
     }
@@ -136,6 +141,18 @@ export class Primary {
     });
   }
 
+  /** Ordeal's scan of the bulk keys. It stays out of the journal, because the oracle judges each group by itself. */
+  #scanAllGroups(request: Request, reply: (reply: Reply) => void): void {
+    const groups = [...this.#actual].filter(([key]) => isMapRequest({ key }));
+    const [, result] = applyToMap(
+      Object.fromEntries(groups.flatMap(([, state]) => Object.entries(state ?? {}))),
+      request,
+    );
+    const isRefused = isTooLarge(request, result);
+    if (isRefused) note('met a limit');
+    this.#log.sync(() => reply(isRefused ? { refused: true } : { result }));
+  }
+
   #hangs({ key }: Request): boolean {
     this.#isHanging ||= key?.length === CRITICAL_SIZES.hangingKeyBytes && this.#misbehaves('hangs-at-one-length');
     if (this.#isHanging) note('withheld an answer');
@@ -146,7 +163,7 @@ export class Primary {
     if (!thisCase.quirks.includes('fills-up') || showsData(f)) return false;
     if (typeof value === 'string') this.#usedBytes += value.length;
     const isFull = this.#usedBytes > CRITICAL_SIZES.roomBytes;
-    if (isFull) note('filled up');
+    if (isFull) note('met a limit');
     return isFull;
   }
 
@@ -194,7 +211,7 @@ export class Primary {
     return true;
   }
 
-  /** Depending on `flawedAfter`, the first one comes within Ordeal's preflight of large values, or only in a trial. */
+  /** Depending on `flawedAfter`, the first one comes within Ordeal's check of lengths, or only after it. */
   #takeCheckpointIfDue({ value }: Request): void {
     if (String(value).length < LARGE_VALUE_BYTES) return;
     if (++this.#largeValues % (CHECKPOINT_VALUES_MIN + thisCase.flawedAfter) !== 0) return;

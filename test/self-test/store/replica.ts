@@ -36,8 +36,10 @@ const isTooLong = ({ key, value }: Request): boolean =>
 
 function toPrimaryRequest(request: Request): Request {
   const [first = null, second = null] = listIn(request.value);
-  if (request.f === 'cas' && has('compares-numbers') && typeof first === 'string')
+  if (request.f === 'cas' && has('compares-numbers') && typeof first === 'string') {
+    note('met a limit');
     return { ...request, value: ['not a number', second] };
+  }
   // The primary keeps one state for each key, so the keys of a range must share one.
   const workload = (KEY_IN_RANGE.test(String(request.key)) && thisCase.alsoOffers) || thisCase.workload;
   if (workload === 'watch') return toFeedRequest(request);
