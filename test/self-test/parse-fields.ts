@@ -44,6 +44,7 @@ const FIELDS: Record<keyof Case, z.ZodType> = {
   whenSimulated: z.enum(WHEN_SIMULATED).nullable(),
   inBothWorlds: z.boolean(),
   hasOneClient: z.boolean(),
+  statesLimits: z.boolean(),
   description: z.enum(DESCRIPTIONS),
   cluster: z.enum(CLUSTERS).nullable(),
   workload: z.enum(WORKLOADS),
