@@ -63,13 +63,13 @@ it.each([
 });
 
 it.each([
-  { scan: 'range', expected: 'pass', workloads: ['register', 'scan'] },
-  { scan: 'inclusive', expected: 'violation', workloads: ['register', 'scan'] },
-  { scan: 'keys', expected: 'pass', workloads: ['register'] },
-])('a hunt of a client that scans by $scan has the workloads $workloads', async ({ scan, expected, workloads }) => {
+  { scan: 'range', expected: 'pass' },
+  { scan: 'inclusive', expected: 'violation' },
+  { scan: 'keys', expected: 'broken' },
+])('a hunt of a client that scans by $scan is $expected', async ({ scan, expected }) => {
   const root = projectWith({ 'system.mjs': describeSystem(scan) });
-  const { outcome, plan } = JSON.parse((await ordealIn(root, 'hunt', ...BRIEF, '--seeds', '1')).out);
-  expect({ outcome, workloads: plan.workloads }).toEqual({ outcome: expected, workloads });
+  const { outcome, plan } = JSON.parse((await ordealIn(root, 'hunt', ...BRIEF, '--seeds', '3')).out);
+  expect({ outcome, workloads: plan.workloads }).toEqual({ outcome: expected, workloads: ['register', 'scan'] });
 });
 
 it.each([
@@ -90,11 +90,4 @@ it("does not blame the store for an undeclared key in a user's operation that ha
   const root = projectWith({ 'system.mjs': system as string, 'own.mjs': own as string });
   const { out } = await ordealIn(root, 'run', ...BRIEF, '--workload', './own.mjs', '--seed', '1');
   expect(JSON.parse(out).outcome, out).toBe('unknown');
-});
-
-it('a hunt passes a client whose watch takes a callback', async () => {
-  const watch = 'watch: (key, callback) => void Promise.resolve(key).then((name) => callback(name)),';
-  const root = projectWith({ 'system.mjs': describeSystem('range').replace(/scan: call.*?\)/, watch) });
-  const { outcome, plan } = JSON.parse((await ordealIn(root, 'hunt', ...BRIEF, '--seeds', '1')).out);
-  expect({ outcome, workloads: plan.workloads }).toEqual({ outcome: 'pass', workloads: ['register'] });
 });

@@ -54,6 +54,7 @@ export interface SeparatePreflight extends Omit<PreflightResult, 'servingNodeCou
 
 /** How long a store that answers everything may take to show a write, unless it may be late. */
 const READ_BACK_MS = 10_000;
+const OTHER_PURPOSE = 'if that method is meant for something else, rename it, or choose with --workload';
 const NO_DELETES = 'if the store has no deletes, remove that method from the client';
 const NEVER_READ_BACK =
   'no write was ever read back: either the client reads or writes the wrong thing, or the store keeps nothing';
@@ -67,7 +68,8 @@ export function* runPreflight(trial: TrialContext, onError?: (error: string) => 
     (hasTrustedClient ? null : yield* tryOperations(trial, pause)) ??
     (workload.traits.followsFeed ? yield* tryWatch(trial, pause) : null) ??
     (workload.deletes ? yield* tryDelete(trial, pause) : null);
-  if (clientMismatch !== null) return { clientMismatch };
+  if (clientMismatch !== null)
+    return { clientMismatch: { ...(workload.traits.isOptional && { hint: OTHER_PURPOSE }), ...clientMismatch } };
   const counts = yield* countServingNodes(trial, pause);
   for (const client of clients.all) clients.moveTo(client);
   return counts instanceof Map ? { servingNodeCounts: counts, unservedChange } : { clientMismatch: counts };

@@ -119,7 +119,9 @@ export class CoverageCounter {
     const spread =
       answering.size > 1 && modelTraits(modelOf(spec)).readBack !== 'text' ? didWritesSpread(operations) : null;
     const effective = faults.filter(({ tookEffect }) => tookEffect).sort((a, b) => a.startedAt - b.startedAt);
-    const { roles, guarantees, failoverMs } = systemOf(spec);
+    const { roles, guarantees, failoverMs, size } = systemOf(spec);
+    // A node that the system's list of members omits must show that it has joined, even if it need not serve.
+    const needAllServe = !spec.byHand && !spec.script && (guarantees?.leaderOnly !== true || size.named !== undefined);
     const untargetedRoles = roles?.filter(
       ({ nodes }) => !effective.some(({ targets }) => targets.some((node) => nodes.includes(node))),
     );
@@ -145,8 +147,7 @@ export class CoverageCounter {
       ...(guarantees?.majorityServes && { majorityServes: true }),
       ...(this.#areIndependent && { independentNodes: true }),
       ...(drive.peersSilent !== undefined && { peersSilent: drive.peersSilent }),
-      silentNodes:
-        spec.byHand || spec.script ? [] : clientNodesOf({ ...spec, spares: 0 }).filter((node) => !serving.has(node)),
+      silentNodes: needAllServe ? clientNodesOf({ ...spec, spares: 0 }).filter((node) => !serving.has(node)) : [],
       ...(spread !== null && { writesSpread: spread }),
       ...(skipped.length > 0 && { skippedOperations: skipped }),
       ...(uncalled.length > 0 && { uncalledMethods: uncalled }),
