@@ -36,10 +36,7 @@ export interface WorkloadTraits {
   readonly writeOnceFunction: string | null;
   /** The workload of which this is Maelstrom's variant. A hunt takes a variant only if it is named. */
   readonly variantOf: string | null;
-  /**
-   * A client may have methods of these names for something else. So a hunt that chooses the workload by itself first
-   * tries it, and leaves it out if that fails.
-   */
+  /** A client may have methods of these names for something else, so a failed preflight says how to do without. */
   readonly isOptional: boolean;
   /** For a workload of locks: whether a hold may expire. A hunt takes the one that fits what the system states. */
   readonly expiry: 'never' | 'allowed' | 'unknown' | null;

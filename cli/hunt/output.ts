@@ -16,6 +16,7 @@ import { pluralize, truncate } from '../../runtime/text.ts';
 import { describeFailure } from '../../series/describe-failure.ts';
 import type { FindGroup } from '../../series/finds/groups.ts';
 import { type KeptFind, NOT_REPRODUCED_MESSAGE, type ShrunkFind } from '../../series/finds/kept-find.ts';
+import { metUnstatedLimit } from '../../series/hunt/first-lengths.ts';
 import { listHuntGaps } from '../../series/hunt/gaps.ts';
 import { formatSeedRerun, type Hunt, listPlannedWorkloads, slowPlanOf } from '../../series/hunt/hunt.ts';
 import type { HuntTally } from '../../series/hunt/hunt-tally.ts';
@@ -176,6 +177,7 @@ export function formatHuntResult(result: HuntResult, flags: HuntFlags): string {
 
 /** Says what to change, if the hunt proved less than it could. */
 function suggestRemedy({ tally, preflightError }: HuntResult, { queue, budget, scenario }: HuntFlags): string | null {
+  if (tally.gaveUp && metUnstatedLimit(tally.brokenOrUnknown)) return null;
   if (tally.gaveUp && tally.trials === 0)
     return 'the hunt gave up; if the store is only slow to begin serving, raise --recovery-time';
   if (tally.gaveUp) return 'the hunt gave up, because it began with broken seeds';

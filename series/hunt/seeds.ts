@@ -11,6 +11,7 @@ import { type JobExecutor, runSeries, type SeriesOptions } from '../series.ts';
 import type { TrialSummary } from '../summary.ts';
 import { AgedJobs, estimateBranchMs } from './aged/jobs.ts';
 import { GRACE_MS, withCutoff } from './budget.ts';
+import { metUnstatedLimit } from './first-lengths.ts';
 import { buildSeedSpec, type Hunt } from './hunt.ts';
 import type { HuntTally } from './hunt-tally.ts';
 import { SeedOrder } from './processes/seed-order.ts';
@@ -68,7 +69,9 @@ export async function runSeeds(hunt: Hunt, seedExecutor: SeedExecutor, limits: H
   const threads = Math.max(1, limited.capacity() / 2);
   const aged = hunt.kind === 'servers' && !job ? new AgedJobs(hunt, jobs, { ...limits, threads }) : undefined;
   await runSeries(job?.branch ? [job] : (aged ?? jobs), aged?.wrap(trackingExecutor) ?? trackingExecutor, {
-    isHopeless: () => isFirstPart && areFirstSeedsBroken(hunt, firstSeeds, tally),
+    isHopeless: () =>
+      (isFirstPart && areFirstSeedsBroken(hunt, firstSeeds, tally)) ||
+      (!keepGoing && metUnstatedLimit(tally.brokenOrUnknown)),
     ...limits,
     followUp: aged && followUp && findsCanWait ? aged.postpone(followUp) : followUp,
     // An experiment on the last simulated find must not take the processes' share.

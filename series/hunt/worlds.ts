@@ -20,6 +20,7 @@ import type { WorldKind } from '../../world/traits.ts';
 import type { Runner } from '../runner.ts';
 import { GRACE_MS } from './budget.ts';
 import { CATALOGUE, hasScenario, listScenarioNames, requireKnownScenario, simulatedKindOf } from './catalogue.ts';
+import { tryLengthsFirst } from './first-lengths.ts';
 import { createHostedHunt, type Hunt } from './hunt.ts';
 import { chooseDefaultWorld, type HuntPlanOptions, planHunt } from './processes/plan.ts';
 import { planProgramHunt } from './programs/plan.ts';
@@ -126,6 +127,7 @@ async function planWorlds(target: HuntTarget, runner: Runner, options: HuntParts
     // Calibration need only end before the hunt is cut off.
     const { hunt, refusal } = await planTraced(target, runner, { ...options, limitMs: budgetMs + CALIBRATION_MIN_MS });
     requireSimulator(refusal, options);
+    if (hunt.kind === 'servers') await tryLengthsFirst(hunt, runner, options);
     return { main: hunt };
   }
   if ((options.startMs ?? options.recoveryMs) !== undefined)
@@ -135,7 +137,9 @@ async function planWorlds(target: HuntTarget, runner: Runner, options: HuntParts
 
 async function planOnProcesses({ date: _, ...target }: HuntTarget, runner: Runner, options: HuntPartsOptions) {
   const plan = await planHunt(target, runner, options);
-  return { kind: 'processes', world: 'processes', target, bugs: options.bugs, plan } as const;
+  const hunt = { kind: 'processes', world: 'processes', target, bugs: options.bugs, plan } as const;
+  if (!namedSystem(target).runsPrograms) await tryLengthsFirst(hunt, runner, options);
+  return hunt;
 }
 
 /** Plans the simulated part for programs or servers. `refusal` says why the simulator does not suit them. */

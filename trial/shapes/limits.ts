@@ -1,5 +1,6 @@
 /** Keeps a trial's data within the limits that its system states, and words the line that would state others. */
 
+import type { Reason } from '../../history/reasons/reason.ts';
 import { formatCount, joinWithAnd } from '../../runtime/text.ts';
 import type { Limits } from '../../systems/define/limits.ts';
 import { type SpecNames, systemOf } from '../spec/definitions.ts';
@@ -15,6 +16,8 @@ export const PLAIN_KEY_BYTES_MAX = 10;
 const RESERVE = { share: 0.5, max: 500 };
 /** The rotating keys and the write-once keys get this share of it each. A scan makes five keys of one. */
 const RESERVE_SHARE_PER_KIND = 0.1;
+
+const ADD_LIMITS = 'add this to the system: limits:';
 
 export const limitsOf = (spec: SpecNames): Limits => systemOf(spec).guarantees?.limits ?? {};
 
@@ -51,5 +54,7 @@ export const describeLengths = ({ keyBytes, valueBytes }: Lengths): string[] => 
 /** Says what a failed call was sent with. The line, valid in JavaScript and in YAML, keeps the stated limits. */
 export function suggestLimits(spec: SpecNames, sent: readonly string[], found: Limits): string {
   const fields = Object.entries({ ...limitsOf(spec), ...found }).map(([name, limit]) => `${name}: ${limit}`);
-  return `it was sent with ${joinWithAnd(sent)}. If the store is not meant for that, add this to the system: limits: { ${fields.join(', ')} }`;
+  return `it was sent with ${joinWithAnd(sent)}. If the store is not meant for that, ${ADD_LIMITS} { ${fields.join(', ')} }`;
 }
+
+export const hasUnstatedLimit = ({ text }: Reason): boolean => text.includes(ADD_LIMITS);

@@ -46,6 +46,14 @@ const KEY_PREFIX_BYTES = [6, 14, 30, 62, 125, 253, 253, 300];
  */
 const BULK_KEYS = { simulated: [1700, 1700, 3800], real: [4700, 10_000, 16_500] };
 
+/** Every length that a seed may have, with hardly any bulk keys. */
+export const ALL_LENGTHS = {
+  keyPrefixBytes: Math.max(...KEY_PREFIX_BYTES),
+  valueBytes: VALUE_BYTES,
+  bulkKeys: 1,
+  bulkKeyBytes: KEY_BYTES,
+};
+
 /** The workloads for a seed with these shapes. Empty if the hunt has none: a `--time` leaves no room. */
 export function listShapedWorkloads(kind: ShapeKind, target: HuntTarget, plan: ProcessPlan): string[] {
   if (target.largeValues === false || plan.timeMs !== null) return [];
