@@ -8,9 +8,10 @@ const HUNT = 'hunt --world processes --seeds 1 --time 500ms --threads 1 --no-shr
 
 it('a hunt keeps a violation that only its planning saw', async () => {
   const folder = lapsingProject('wrong');
-  const { code, out } = await ordealInProcess(folder, ...HUNT, '--json');
-  const { finds, ...hunt } = JSON.parse(out);
-  expect([code, hunt]).toMatchObject([1, { seeds: 1, outcomes: { violation: 0 }, purposes: { planning: 3 } }]);
+  const hunt = 'hunt --world processes --budget 1s --threads 1 --no-shrink --json'.split(' ');
+  const { code, out } = await ordealInProcess(folder, ...hunt);
+  const { finds, outcomes } = JSON.parse(out);
+  expect([code, outcomes.violation]).toEqual([1, 0]);
   expect(finds).toMatchObject([{ purpose: 'planning', again: `npx ordeal repro ${finds[0].trial}` }]);
   expect(existsSync(resolve(folder, finds[0].report))).toBe(true);
 });

@@ -30,6 +30,7 @@ export default {
       serve((data) =>
         steps.map(([f, key, value]) => {
           if (f === 'append') data.set(key, [...(data.get(key) ?? []), value]);
+          if (f === 'w') data.set(key, value);
           return [f, key, f === 'r' ? (data.get(key) ?? null) : value];
         }),
       ),

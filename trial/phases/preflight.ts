@@ -10,8 +10,8 @@
 import { isDeepStrictEqual } from 'node:util';
 import { modelTraits } from '../../checker/models/registry.ts';
 import type { PreflightMismatch } from '../../checker/verdict.ts';
-import { expectedValueOf } from '../../history/declarations/keys-and-values.ts';
-import { isCompareAndSet } from '../../history/declarations/questions.ts';
+import { expectedValueOf, listReads } from '../../history/declarations/keys-and-values.ts';
+import { isCompareAndSet, isTransaction } from '../../history/declarations/questions.ts';
 import type { Json } from '../../history/operation.ts';
 import type { Reason } from '../../history/reasons/reason.ts';
 import { MS } from '../../history/time-units.ts';
@@ -55,6 +55,7 @@ export interface SeparatePreflight extends Omit<PreflightResult, 'servingNodeCou
 /** How long a store that answers everything may take to show a write, unless it may be late. */
 const READ_BACK_MS = 10_000;
 const OTHER_PURPOSE = 'if that method is meant for something else, rename it, or choose with --workload';
+const OTHER_STEPS = 'If txn knows only appends or only writes, choose its workload with --workload';
 const NO_DELETES = 'if the store has no deletes, remove that method from the client';
 const NEVER_READ_BACK =
   'no write was ever read back: either the client reads or writes the wrong thing, or the store keeps nothing';
@@ -155,13 +156,19 @@ function* tryDelete(trial: TrialContext, pause: PreflightPause): Coroutine<Prefl
       }
       const invocation = buildDelete(String(written.invocation.key));
       const answer = yield* clients.runFaultFree(client, invocation, round);
-      // HTTP 404 may mean "no such key", but for a key that exists it means "no such route".
-      const isDeleted = answer.outcome === 'ok' && answer.nullFor !== 'HTTP 404';
-      const read = isDeleted ? yield* runProbe(trial, client, kinds[0] ?? '', round) : null;
-      if (read?.answer.outcome === 'ok') return null;
-      failure = read
-        ? buildMismatch(trial, read, 'null for a key that was deleted')
-        : buildMismatch(trial, { invocation, answer }, 'it to delete the key that was just written', NO_DELETES);
+      const read = answer.outcome === 'ok' ? yield* runProbe(trial, client, kinds[0] ?? '', round) : null;
+      const isStillThere =
+        read && listReads({ ...read.invocation, ...read.answer }).some(([, value]) => value !== null);
+      // HTTP 404 may mean "no such key", but for a key that stays it means "no such route".
+      if (read === null || (answer.nullFor === 'HTTP 404' && isStillThere))
+        failure = buildMismatch(
+          trial,
+          { invocation, answer },
+          'it to delete the key that was just written',
+          NO_DELETES,
+        );
+      else if (read.answer.outcome === 'ok') return null;
+      else failure = buildMismatch(trial, read, 'null for a key that was deleted');
     }
     return failure;
   }
@@ -232,8 +239,7 @@ class PreflightAttempts {
   /** What has not worked yet; null if everything has. */
   findUnresolved(): PreflightMismatch | null {
     const { missed } = this.readBack;
-    return (
-      this.findFailingOperation() ?? (missed && buildMismatch(this.#trial, missed, missed.expected, NEVER_READ_BACK))
-    );
+    const hint = missed && isTransaction(missed.invocation) ? `${NEVER_READ_BACK}. ${OTHER_STEPS}` : NEVER_READ_BACK;
+    return this.findFailingOperation() ?? (missed && buildMismatch(this.#trial, missed, missed.expected, hint));
   }
 }

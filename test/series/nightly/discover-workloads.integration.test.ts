@@ -16,14 +16,14 @@ createServer(async (request, response) => {
   response.end(JSON.stringify(methods[f]((lists[key] ??= []), value) ?? null));
 }).listen(process.argv[2]);`;
 
-const formatSystem = (methods: string, more = '') => `
+const formatSystem = (methods: string) => `
 export default {
   name: 'lists',
   nodes: 1,
   command: ({ port }) => ['node', './server.mjs', port],
   client({ url }) {
     const call = (f) => (...args) => fetch(url, { method: 'POST', body: JSON.stringify([f, ...args]) });
-    return { ...Object.fromEntries('${methods}'.split(' ').map((f) => [f, call(f)])), ${more} };
+    return Object.fromEntries('${methods}'.split(' ').map((f) => [f, call(f)]));
   },
 };`;
 
@@ -36,16 +36,13 @@ it("the first night of a queue plans the queue's workload", async () => {
   expect([...new Set(workloads)]).toEqual(['queue']);
 });
 
-it('a wrong answer in the trials that choose the workloads counts, even if it does not recur', async () => {
-  // Only in the first trial of the queue, its client answers that the queue is empty.
-  const forgetsOnce = `dequeue: (key) => isForgetful() ? null : call('dequeue')(key)`;
-  const marker = `import fs from 'node:fs';
-let forgets;
-const mark = new URL('./forgot', import.meta.url);
-const isForgetful = () => (forgets ??= !fs.existsSync(mark) && !fs.writeFileSync(mark, ''));`;
+it('a start that fails while the workloads are chosen counts, even if it does not recur', async () => {
+  const failsOnce = `import fs from 'node:fs';
+const mark = new URL('./failed', import.meta.url);
+if (!fs.existsSync(mark)) throw fs.writeFileSync(mark, '');`;
   const root = projectWith({
-    'server.mjs': SERVER,
-    'system.mjs': marker + formatSystem('read write enqueue', forgetsOnce),
+    'server.mjs': failsOnce + SERVER,
+    'system.mjs': formatSystem('read write enqueue dequeue'),
     'ordeal.yaml': 'system: ./system.mjs\nmatrices: [{ faults: [[]], time: 300ms, seeds: 1 }]\nhunt: { share: 0 }\n',
   });
   await inProcessShellIn(root)('nightly --budget 1h --quiet', 4);

@@ -47,7 +47,9 @@ it('in a week of nights each bug is new once, known while it lasts and gone afte
   const [replay] = nightIn(join(folder, '2026-12-22')).items;
   expect(replay).toMatchObject({ kind: 'replay', outcome: 'violation' });
   expect(read(folder, '2026-12-22/ordeal-nightly', replay?.log ?? '')).toContain('read');
-  expect(read(folder, '2026-12-23/ordeal-nightly/summary.md')).toMatch(/Not tested.*No hunt ran.*in no trial: .*kill/s);
+  expect(read(folder, '2026-12-23/ordeal-nightly/summary.md')).toMatch(
+    /Not tested.*No hunt ran.*Untested faults: kill/s,
+  );
 });
 
 it('a shard’s failure is replayed and can be expected, and a refused night leaves a summary', async () => {

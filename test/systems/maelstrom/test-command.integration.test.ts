@@ -47,7 +47,7 @@ describe('ordeal maelstrom test', () => {
     expect(verdict.figures?.stableLatency?.lost).toBeGreaterThan(0);
     const [, diagram = ''] = / id="messages"(.*?)<\/ol>/s.exec(readFileSync(reportPath ?? '', 'utf8')) ?? [];
     const [, element] = /asks n\d: <b>\D+(\d+)/.exec(diagram) ?? [];
-    expect(diagram).toMatch(new RegExp(`message=${element} .*never arrived \\(the link was cut\\)`));
+    expect(diagram).toMatch(new RegExp(`message=${element} .*never arrived \\(a fault dropped it\\)`));
     expect(diagram).toContain('logs: <code>learned');
   });
 

@@ -44,14 +44,14 @@ describe('a hunt with branches on a queue', async () => {
 });
 
 describe.skipIf(lacks('cc') || (await lacksPtrace()))('a client that needs a variable from prepare', () => {
-  it('gets a gap, and no violation', async () => {
+  it('makes a hunt of that scenario vacuous, and no violation', async () => {
     const root = scratchDirectory();
     writeServerProject(root, null);
     // Without the prefix, it reads other keys than it wrote.
     edit(root, 'system.mjs', 'export default {', "let prefix = '';\nexport default { prepare() { prefix = 'db-'; },");
     edit(root, 'system.mjs', 'end(line', 'end(prefix + line');
-    const output = await inProcessShellIn(root)(`${HUNT} --threads 1 --verbose`, 0);
-    expect(output).toContain('PASS  1 seed in');
+    const output = await inProcessShellIn(root)(`${HUNT} --threads 1 --verbose`, 3);
+    expect(output).toContain('VACUOUS  1 seed in');
     expect(output).toMatch(/no aged store was crashed, because the clients failed/i);
   });
 });

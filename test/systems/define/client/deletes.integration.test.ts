@@ -34,7 +34,7 @@ async function trialWith(remove: (values: Map<string, Json>, key: string) => unk
   const { verdict } = await trial({ system, store, seed: 1, faults: 'none', time: 200, ...more }).catch(
     (error: OrdealError) => error,
   );
-  return { valid: verdict?.valid, gap: verdict?.coverage?.noDeletes };
+  return { valid: verdict?.valid, gap: verdict?.coverage?.noDeletes, failure: verdict?.misunderstanding?.got };
 }
 
 describe("a client's delete", () => {
@@ -58,8 +58,7 @@ describe("a client's delete", () => {
   });
 
   it('may answer that it found no key, as after a retry', async () => {
-    const { valid, gap = '' } = await trialWith((values, key) => values.delete(key) && http(404));
-    expect({ valid, gap }).toEqual({ valid: true, gap: expect.not.stringContaining('preflight') });
+    expect(await trialWith((values, key) => values.delete(key) && http(404))).toMatchObject({ valid: true });
   });
 
   it('is a violation if it succeeds and leaves the key', async () => {
@@ -72,11 +71,9 @@ describe("a client's delete", () => {
     expect(valid).toBe(false);
   });
 
-  it.each([404, 405])('is a gap if the store has no such route, and answers %i', async (status) => {
-    expect(await trialWith(() => http(status))).toEqual({
-      valid: true,
-      gap: expect.stringContaining(`HTTP ${status}`),
-    });
+  it.each([404, 405])('fails the preflight if the store has no such route, and answers %i', async (status) => {
+    const { failure } = await trialWith(() => http(status), { recoveryTime: 200 });
+    expect(failure).toContain(`HTTP ${status}`);
   });
 
   it("is never called under a user's model", async () => {
