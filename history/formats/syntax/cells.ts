@@ -1,6 +1,6 @@
 /** The cells of a line, as spreadsheets and loggers write them. */
 
-import { CsvError, parse } from 'csv-parse/sync';
+import Papa from 'papaparse';
 import type { Json } from '../../operation.ts';
 import { HistoryError } from '../format.ts';
 import { ValueReader } from './value-reader.ts';
@@ -9,23 +9,28 @@ export const SEPARATORS = [';', ',', '\t', '|'];
 /** Columns may also be separated by spaces, provided that no cell is empty. */
 export const BLANKS = ' ';
 
-/**
- * The trimmed cells of one row, or null if a quoted cell is not closed. A row of one line may have stray quotes, which
- * stay in its cells. A row of several lines may not, or two stray quotes would join the rows between them.
- */
+/** `Papa.parse` would set up a parser for each row, which takes several times as long as parsing it. */
+const PARSERS = new Map<string, Papa.Parser>();
+
+/** The trimmed cells of one row, or null if a quoted cell is not closed. */
 export function splitCells(row: string, separator: string): string[] | null {
   if (separator === BLANKS) return row.trim().split(/\s+/);
-  // Setting up the parser takes longer than all else that is done with a row.
-  if (!row.startsWith('"') && !row.includes(`${separator}"`)) return row.split(separator).map((cell) => cell.trim());
-  try {
-    const isOneLine = !row.includes('\n');
-    const [cells = []] = parse(row, { delimiter: separator, relax_quotes: isOneLine, rtrim: !isOneLine });
-    // The parser takes a quote for a stray one even if only padding follows it.
-    return cells.map((cell) => cell.replace(/^"(.*)"\s+$/, '$1').trim());
-  } catch (error) {
-    if (error instanceof CsvError) return null;
-    throw error;
-  }
+  const parser = PARSERS.getOrInsertComputed(separator, (delimiter) => new Papa.Parser({ delimiter }));
+  let parsed: Papa.ParseResult<string[]> = parser.parse(row, 0, false);
+  if (parsed.errors.length > 0) parsed = parser.parse(escapeStrayQuotes(row, separator), 0, false);
+  return parsed.errors.length > 0 ? null : (parsed.data[0] ?? []).map((cell) => cell.trim());
+}
+
+/**
+ * Loggers write cells such as `"a" is gone` without escaping them, and the parser has no option for that. A second
+ * quote on a later line, or at the start of a cell, is left alone: the first quote was then never closed.
+ */
+function escapeStrayQuotes(row: string, separator: string): string {
+  const quotedCell = new RegExp(`(?<![^${separator}])("(?:[^"]|"")*"(?!"))([^${separator}]*)`, 'g');
+  return row.replace(quotedCell, (cell, quoted: string, after: string) => {
+    if (after.trim() === '') return quoted;
+    return quoted.includes('\n') || quoted.endsWith(`${separator}"`) ? cell : `"${cell.replaceAll('"', '""')}"`;
+  });
 }
 
 export const replaceDecimalComma = (cell: string): string => cell.replace(/^(-?\d+),(\d+(?:E[+-]\d+)?)$/, '$1.$2');

@@ -9,6 +9,8 @@ import { BLANKS, SEPARATORS, splitCells } from './cells.ts';
 import type { RecordLayout, RecordValues } from './record.ts';
 
 const CELL_LINES_MAX = 1000;
+const UNCLOSED_QUOTE =
+  'a quoted cell starts here and has no closing quote: add it, or write a quote that belongs to the value as in """a"';
 const OTHER_ROWS = 'rows without an operation';
 /** Tells a header from data and prose: at most three words, which do not begin with a digit. */
 const COLUMN_NAME = /^(?:[^\s\d[{]\S*(?: \S+){0,2})?$/;
@@ -63,8 +65,7 @@ export class TableParser {
     let cells = splitCells(text, this.#separator);
     for (let lines = 1; cells === null; lines++) {
       reader.requireBuffered(1);
-      if (reader.rest === 0 || lines === CELL_LINES_MAX)
-        throw new HistoryError('a quoted cell starts here and has no closing quote', line);
+      if (reader.rest === 0 || lines === CELL_LINES_MAX) throw new HistoryError(UNCLOSED_QUOTE, line);
       const more = reader.restOfLine();
       reader.endLine();
       text += `\n${more}`;
