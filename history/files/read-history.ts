@@ -9,7 +9,7 @@ import { EMPTY_HISTORY, HistoryReader } from '../formats/reader.ts';
 import { FORMATS } from '../formats/registry.ts';
 import { chooseRules, interpretHistory } from './interpret.ts';
 import { streamText } from './stream-text.ts';
-import { createUnrecognisedError, HEAD_BYTES, requireNotArchive } from './unrecognised.ts';
+import { createUnrecognisedError, HEAD_BYTES, requireNotArchive, requireNotUnmarkedUtf16 } from './unrecognised.ts';
 
 export interface ReadHistoryOptions extends ParserOptions {
   /** A name from FORMATS, or "auto". */
@@ -73,15 +73,22 @@ async function feedReader(
 ): Promise<RawHistory> {
   let head = Buffer.alloc(0);
   const requireFreeHeap = createHeapGuard();
-  for await (const chunk of text) {
-    requireFreeHeap();
-    if (head.length === 0) requireNotArchive(chunk);
-    if (head.length < HEAD_BYTES) head = Buffer.concat([head, chunk.subarray(0, HEAD_BYTES)]);
-    reader.document.push(chunk);
+  try {
+    for await (const chunk of text) {
+      requireFreeHeap();
+      if (head.length === 0) requireNotArchive(chunk);
+      if (head.length < HEAD_BYTES) head = Buffer.concat([head, chunk.subarray(0, HEAD_BYTES)]);
+      reader.document.push(chunk);
+    }
+    const parsed =
+      reader.end() ??
+      (requestedFormat !== null && head.toString().trim() === ''
+        ? { ...EMPTY_HISTORY, format: requestedFormat }
+        : null);
+    if (parsed === null) throw createUnrecognisedError(head, reader.document.signs);
+    return parsed;
+  } catch (error) {
+    requireNotUnmarkedUtf16(head);
+    throw error;
   }
-  const parsed =
-    reader.end() ??
-    (requestedFormat !== null && head.toString().trim() === '' ? { ...EMPTY_HISTORY, format: requestedFormat } : null);
-  if (parsed === null) throw createUnrecognisedError(head, reader.document.signs);
-  return parsed;
 }

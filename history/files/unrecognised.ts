@@ -41,12 +41,23 @@ export function requireNotArchive(head: Buffer): void {
     );
 }
 
+/** Explains why a file could not be read, if `head` has ASCII characters that alternate with zero bytes. */
+export function requireNotUnmarkedUtf16(head: Buffer): void {
+  const at = head.toString('latin1').search(/(?:[\t-~]\0){4}/);
+  if (at < 0) return;
+  const encoding = at % 2 === 0 ? 'UTF-16LE' : 'UTF-16BE';
+  throw new UnrecognisedError(
+    `seems to be UTF-16 without a byte order mark: save it as UTF-8, or convert it with iconv -f ${encoding} -t UTF-8`,
+    'no text',
+  );
+}
+
 /** `head` is the start of the file. `signs.found` says whether any of its text resembles a history. */
 export function createUnrecognisedError(head: Buffer, signs: SignsOfHistory): HistoryError {
   const text = head.toString();
   if (text.trim() === '') return new UnrecognisedError('the file is empty', 'nothing');
   if (head.includes(0))
-    return new UnrecognisedError('is not a text file in UTF-8, or in UTF-16 with a byte order mark', 'no text');
+    return new UnrecognisedError('is not a text file, so it cannot be read as a history', 'no text');
   const rows = text
     .split(/\r\n|\r|\n/)
     .map((line) => line.split(/[;,\t|]/).map((name) => name.trim().replace(/^"|"$/g, '')));

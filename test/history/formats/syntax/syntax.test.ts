@@ -45,9 +45,24 @@ test.each([
   ['"a, b"  ', 'a, b'],
   ['"a,\nb" ', 'a,\nb'],
   ['"a" is gone', '"a" is gone'],
+  ['"sorry, no key "a""', '"sorry, no key "a""'],
   ['5" disk', '5" disk'],
+  ['"""a"', '"a'],
 ])('the cell %j is read as %j', async (cell, value) => {
-  expect((await readText(`op,value,start,end\nwrite,${cell},1,2\n`)).operations).toMatchObject([{ value }]);
+  for (const text of [`op,value,start,end\nwrite,${cell},1,"2"\n`, `op,start,end,value\n"write",1,2,${cell}\n`])
+    expect((await readText(text)).operations).toMatchObject([{ value }]);
+});
+
+test.each([
+  TABLE,
+  `历史\n${TABLE}`,
+  '0 invoke read nil',
+  '{"process":0,"type":"invoke","f":"read"}',
+  '[{:process 0, :type :invoke, :f :read}]',
+])('%j in UTF-16 without a byte order mark is refused with the command that converts it', async (text) => {
+  const bytes = Buffer.from(text, 'utf16le');
+  await expect(readText(bytes)).rejects.toThrow(/without a byte order mark.*iconv -f UTF-16LE/);
+  await expect(readText(bytes.swap16())).rejects.toThrow(/without a byte order mark.*iconv -f UTF-16BE/);
 });
 
 test.each([
@@ -65,8 +80,9 @@ test.each([
 
 test.each([
   ['truncated', gzipSync(TABLE).subarray(0, -4)],
-  ['UTF-16 with a byte order mark', Buffer.from('0 invoke read nil', 'utf16le')],
   ['a zip file', 'PK\x03\x04'],
+  ['line 6: a quoted cell starts here and has no closing quote', `${TABLE}write,"3,5,6\nwrite,4,7,8`],
+  ['no closing quote', `${TABLE}"write","3,"5","6"`],
   ['no closing quote', `${TABLE}write,"3`],
   ['no closing quote', `${TABLE}write,"a,5,6\nwrite,"b,7,8`],
   ['5 cells', `${TABLE}write,3,5,6,7`],
