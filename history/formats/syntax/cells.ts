@@ -12,13 +12,13 @@ export const BLANKS = ' ';
 /** `Papa.parse` would set up a parser for each row, which takes several times as long as parsing it. */
 const PARSERS = new Map<string, Papa.Parser>();
 
-/** The trimmed cells of one row, or null if a quoted cell is not closed. */
+/** The cells of one row, or null if a quoted cell is not closed. */
 export function splitCells(row: string, separator: string): string[] | null {
   if (separator === BLANKS) return row.trim().split(/\s+/);
   const parser = PARSERS.getOrInsertComputed(separator, (delimiter) => new Papa.Parser({ delimiter }));
   let parsed: Papa.ParseResult<string[]> = parser.parse(row, 0, false);
   if (parsed.errors.length > 0) parsed = parser.parse(escapeStrayQuotes(row, separator), 0, false);
-  return parsed.errors.length > 0 ? null : (parsed.data[0] ?? []).map((cell) => cell.trim());
+  return parsed.errors.length > 0 ? null : (parsed.data[0] ?? []);
 }
 
 /**

@@ -101,7 +101,7 @@ const TYPE_CELL = /[;,\t|][\s"]*:?(?:invoke|ok|fail|info)[\s"]*[;,\t|]/;
 /** A row that went through a spreadsheet, which uses other separators and may quote its cells. Empty for other text. */
 function splitSpreadsheetRow(line: string): string[] {
   for (const separator of TYPE_CELL.test(line) ? SEPARATORS : []) {
-    const cells = splitCells(line, separator) ?? [];
+    const cells = splitCells(line, separator)?.map((cell) => cell.trim()) ?? [];
     const at = cells.findIndex((cell, index) => index > 0 && /^:?(?:invoke|ok|fail|info)$/.test(cell));
     const [before = '', type = '', f = '', ...rest] = at < 0 ? [] : cells.slice(at - 1);
     // The process number may follow a log prefix.

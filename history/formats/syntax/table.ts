@@ -33,13 +33,13 @@ export class TableParser {
   /** The table that this line is the header of. Without a map, it must name a function, and a type or a start. */
   static fromHeader(line: string, fields: FieldNames, audit: ReadAudit): TableParser | null {
     for (const separator of [...SEPARATORS, BLANKS]) {
-      const names = line.includes(separator) ? (splitCells(line, separator) ?? []) : [];
+      const names = line.includes(separator) ? (splitCells(line, separator)?.map((cell) => cell.trim()) ?? []) : [];
       // Ordinary prose may contain these words too.
       const isProse = separator === BLANKS && (names.length < 4 || !names.every((name) => fields.isField(name)));
       if (!isProse && fields.canFormRecord(names)) return new TableParser(names, separator, fields, audit);
     }
     for (const separator of fields.isMapped ? SEPARATORS : []) {
-      const names = splitCells(line, separator) ?? [];
+      const names = splitCells(line, separator)?.map((cell) => cell.trim()) ?? [];
       if (names.filter(Boolean).length >= 3 && names.every((name) => COLUMN_NAME.test(name)))
         return new TableParser(names, separator, fields, audit);
     }
@@ -78,7 +78,7 @@ export class TableParser {
   cellsOf(row: Row, line: number): RecordValues | null {
     const { text } = row;
     const { names } = this.layout;
-    const cells = row.cells.map((cell) => cell || undefined);
+    const cells = row.cells.map((cell) => cell.trim() || undefined);
     // Concatenated tables repeat their header.
     if (cells.every((cell, at) => cell === undefined || cell === names[at])) return null;
     // The header may be followed by a row of units or a divider, and the table by notes or totals.
