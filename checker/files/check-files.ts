@@ -61,7 +61,8 @@ export async function* checkFiles(
           ...buildBrokenResult(path, describeFailure(error, path), performance.now() - fileStartedMs),
           ...(parseSummary && { reading: parseSummary }),
         };
-        yield error instanceof HistoryError ? await addStarterMap(broken, read, options) : broken;
+        const isBinary = error instanceof UnrecognisedError && error.holds === 'no text';
+        yield error instanceof HistoryError && !isBinary ? await addStarterMap(broken, read, options) : broken;
       }
     }
   }

@@ -99,6 +99,14 @@ describe('a map', () => {
       expect(readFileSync(report, 'utf8').includes('--map map.mjs')).toBe(true);
   });
 
+  it('is not offered for a table in UTF-16 without a byte order mark', async () => {
+    const folder = scratchDirectory();
+    writeFileSync(join(folder, 'h.csv'), 'op,value,start,end\nwrite,1,2,3\n', 'utf16le');
+    const { out } = await ordealInProcess(folder, 'check', 'h.csv');
+    expect(out).toContain('without a byte order mark');
+    expect(out).not.toContain('--map');
+  });
+
   it('lets shrink write a core that needs no map', async () => {
     const folder = scratchDirectory();
     writeFileSync(join(folder, 'h.jsonl'), toLines(...RECORDS, { c: 1, q: 'read/8', a: 40, z: 50 }));
