@@ -9,6 +9,8 @@ import { BLANKS, SEPARATORS, splitCells } from './cells.ts';
 import type { RecordLayout, RecordValues } from './record.ts';
 
 const CELL_LINES_MAX = 1000;
+const UNCLOSED_QUOTE =
+  'a quoted cell starts here and has no closing quote: add it, or write a quote that belongs to the value as in """a"';
 const OTHER_ROWS = 'rows without an operation';
 /** Tells a header from data and prose: at most three words, which do not begin with a digit. */
 const COLUMN_NAME = /^(?:[^\s\d[{]\S*(?: \S+){0,2})?$/;
@@ -31,13 +33,13 @@ export class TableParser {
   /** The table that this line is the header of. Without a map, it must name a function, and a type or a start. */
   static fromHeader(line: string, fields: FieldNames, audit: ReadAudit): TableParser | null {
     for (const separator of [...SEPARATORS, BLANKS]) {
-      const names = line.includes(separator) ? (splitCells(line, separator) ?? []) : [];
+      const names = line.includes(separator) ? (splitCells(line, separator)?.map((cell) => cell.trim()) ?? []) : [];
       // Ordinary prose may contain these words too.
       const isProse = separator === BLANKS && (names.length < 4 || !names.every((name) => fields.isField(name)));
       if (!isProse && fields.canFormRecord(names)) return new TableParser(names, separator, fields, audit);
     }
     for (const separator of fields.isMapped ? SEPARATORS : []) {
-      const names = splitCells(line, separator) ?? [];
+      const names = splitCells(line, separator)?.map((cell) => cell.trim()) ?? [];
       if (names.filter(Boolean).length >= 3 && names.every((name) => COLUMN_NAME.test(name)))
         return new TableParser(names, separator, fields, audit);
     }
@@ -63,8 +65,7 @@ export class TableParser {
     let cells = splitCells(text, this.#separator);
     for (let lines = 1; cells === null; lines++) {
       reader.requireBuffered(1);
-      if (reader.rest === 0 || lines === CELL_LINES_MAX)
-        throw new HistoryError('a quoted cell starts here and has no closing quote', line);
+      if (reader.rest === 0 || lines === CELL_LINES_MAX) throw new HistoryError(UNCLOSED_QUOTE, line);
       const more = reader.restOfLine();
       reader.endLine();
       text += `\n${more}`;
@@ -77,7 +78,7 @@ export class TableParser {
   cellsOf(row: Row, line: number): RecordValues | null {
     const { text } = row;
     const { names } = this.layout;
-    const cells = row.cells.map((cell) => cell || undefined);
+    const cells = row.cells.map((cell) => cell.trim() || undefined);
     // Concatenated tables repeat their header.
     if (cells.every((cell, at) => cell === undefined || cell === names[at])) return null;
     // The header may be followed by a row of units or a divider, and the table by notes or totals.
