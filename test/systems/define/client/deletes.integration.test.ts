@@ -24,6 +24,7 @@ async function trialWith(remove: (values: Map<string, Json>, key: string) => unk
   const later = (answer: unknown) => new Promise((resolve) => setTimeout(resolve, 1, answer));
   const system = {
     name: 'map',
+    recoveryMs: 1000,
     urls: [`http://127.0.0.1:${(server.address() as AddressInfo).port}`],
     client: () => ({
       read: (key: string) => later(values.get(key) ?? null),
@@ -72,7 +73,7 @@ describe("a client's delete", () => {
   });
 
   it.each([404, 405])('fails the preflight if the store has no such route, and answers %i', async (status) => {
-    const { failure } = await trialWith(() => http(status), { recoveryTime: 200 });
+    const { failure } = await trialWith(() => http(status));
     expect(failure).toContain(`HTTP ${status}`);
   });
 
