@@ -204,7 +204,7 @@ const coverageSchema = z.object({
   valueBytes: z.number().exactOptional(),
   /** Which of the spec's long keys, long values and bulk keys the store did not get, and why. */
   noLargeValues: z.string().exactOptional(),
-  /** The store refused to write all of those. */
+  /** The client refused all of those with `NotDone`. */
   largeValuesRefused: z.boolean().exactOptional(),
   /** The crash sites that simulated servers came to: in the preflight (`routine`), and only later (`other`). */
   sites: seenSitesSchema.exactOptional(),

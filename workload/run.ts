@@ -205,9 +205,8 @@ export class WorkloadRun {
   }
 
   /** The workload's example on a new key. Null if it has none. */
-  drawExample(): { readonly calls: readonly Invocation[]; readonly result: Json } | null {
-    const example = this.#workload.example?.(this.#keys.allocateExtraKey());
-    return example ? { calls: example.steps.map((step) => this.toInvocation(step)), result: example.result } : null;
+  drawExample(): readonly Invocation[] | null {
+    return this.#workload.example?.(this.#keys.allocateExtraKey()).map((step) => this.toInvocation(step)) ?? null;
   }
 
   /** Later probes use a key that no operation has used before. */

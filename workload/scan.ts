@@ -35,11 +35,8 @@ export const scan = {
   },
   last: (keys) => [...new Set(keys.map(groupOfKey))].map((group) => buildScan(group)),
   // The keys are written out of order, and lie before, at and beyond both ends of the range.
-  example: (group) => ({
-    steps: [
-      ...[2, 0, 3, 1, 4].map((position) => ({ f: 'write', key: keyAt(group, position), value: position + 1 })),
-      buildScan(group, 1, 3),
-    ],
-    result: [1, 2].map((position) => [keyAt(group, position), position + 1]),
-  }),
+  example: (group) => [
+    ...[2, 0, 3, 1, 4].map((position) => ({ f: 'write', key: keyAt(group, position), value: position + 1 })),
+    buildScan(group, 1, 3),
+  ],
 } satisfies BuiltInWorkload;

@@ -3,7 +3,6 @@
  * never by its name.
  */
 
-import type { Json } from '../history/json.ts';
 import type { Step, Workload } from './workload.ts';
 
 export interface WorkloadTraits {
@@ -50,8 +49,8 @@ export interface BuiltInWorkload extends Omit<Workload, 'judge'> {
   readonly example?: WorkloadExample;
 }
 
-/** Calls on a new key, and the result of the last, which show that the client's methods have the workload's meaning. */
-export type WorkloadExample = (key: string) => { readonly steps: readonly Step[]; readonly result: Json };
+/** Calls on a new key that write several values and then read some of them. */
+export type WorkloadExample = (key: string) => readonly Step[];
 
 /** All clients draw from the same operations of a built-in model. */
 export const DEFAULT_TRAITS: WorkloadTraits = {

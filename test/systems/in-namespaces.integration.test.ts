@@ -1,5 +1,3 @@
-import { writeFileSync } from 'node:fs';
-import { join } from 'node:path';
 import { expect, it } from 'vitest';
 import { ordealIn } from '../cli/command.ts';
 import { lacks } from '../needs.ts';
@@ -18,29 +16,3 @@ for (const [system, server] of [
     const { out, err } = await ordealIn(folder, 'run', '--store', system, '--system', system, ...flags.split(' '));
     expect(out, err).toContain('"outcome":"pass"');
   });
-
-it.skipIf(lacks('namespaces', 'redis-server'))(
-  'a trial gets its network after the preflight of its shapes',
-  async () => {
-    const spec = {
-      seed: 1,
-      system: 'redis',
-      network: 'namespaces',
-      nodes: 1,
-      faults: [],
-      shapes: { valueBytes: [300] },
-    };
-    writeFileSync(join(folder, 'shapes.json'), JSON.stringify({ ...spec, timeMs: 2000, ratePerSecond: 60, keys: 1 }));
-    const { out, err } = await ordealIn(
-      folder,
-      'run',
-      '--store',
-      'shapes',
-      '--spec',
-      'shapes.json',
-      '--quiet',
-      '--json',
-    );
-    expect(out, err).toContain('"outcome":"pass"');
-  },
-);

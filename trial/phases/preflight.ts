@@ -186,7 +186,7 @@ function* readBackExample(trial: TrialContext, attempts: PreflightAttempts): Cor
     const example = attempts.readBack.missed && workload.drawExample();
     if (example === null) return;
     clients.moveTo(client, node);
-    for (const invocation of example.calls)
+    for (const invocation of example)
       attempts.observe({ invocation, answer: yield* clients.runFaultFree(client, invocation) });
   }
 }

@@ -18,9 +18,6 @@ const UBSAN_HALT_WITHIN_NS = SECOND / 2;
 
 export const isSanitizerReport = ({ shape }: Anomaly): boolean => shape === 'sanitizer-report';
 
-export const hasOnlySanitizerReports = ({ anomalies }: Verdict): boolean =>
-  anomalies.length > 0 && anomalies.every(isSanitizerReport);
-
 /** `facts.name` is the kind of mistake with its place, and identifies the report. */
 export function toSanitizerAnomaly({ text, data }: Reason, at: number): Anomaly {
   return {
