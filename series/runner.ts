@@ -251,7 +251,9 @@ export class Runner {
       run: async (spec, signals) => {
         // Only collect the trials, because the series may have to tally them in the order of their jobs.
         const trials: TrialSummary[] = [];
-        await this.run(spec, { ...options, ...signals, tally: { add: (trial) => void trials.push(trial) } });
+        // The budget must not stop the further runs that decide whether a failure is the store's.
+        const checks = signals.onFailure && { onRerun: signals.onFailure, onComparing: signals.onFailure };
+        await this.run(spec, { ...checks, ...options, ...signals, tally: { add: (trial) => void trials.push(trial) } });
         return trials;
       },
     };

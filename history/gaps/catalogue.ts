@@ -65,7 +65,10 @@ export const GAPS = {
     `untested workloads: ${list}`,
     `test each by name, as with \`ordeal hunt --workload ${first}\``,
   ],
-  shapes: ({ list }: Missing) => [`untested data: ${list}`, 'hunt with a longer --budget'],
+  shapes: ({ list }: Missing) => [
+    `untested data: ${list}`,
+    'hunt with a longer --budget, or state under "limits" what the store does not take',
+  ],
   'nothing-read': () => ['nothing was read at the end', 'give the workload final operations'],
   invariants: ({ list }: Missing) => [`unchecked invariants: ${list}`, 'use --world simulator, with invariants on'],
   'bypass-unseen': (unwatched: Names | null) => [

@@ -71,7 +71,8 @@ export class NightlyRunLog {
     const rows = this.#translateErrors(() =>
       this.#db
         .prepare<[object], { id: string; record: string }>(
-          `SELECT id, record FROM nights WHERE record <> '{}' AND coalesce(json_array_length(record, '$.bugs'), 0) = 0
+          `SELECT id, iif(json_valid(record), record, 'null') AS record FROM nights WHERE record <> '{}'
+           AND (NOT json_valid(record) OR coalesce(json_array_length(record, '$.bugs'), 0) = 0)
            AND (:last IS NULL OR (started_at, number) <= (SELECT started_at, number FROM nights WHERE id = :last))
            ORDER BY started_at DESC, number DESC LIMIT :limit`,
         )

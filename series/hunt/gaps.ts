@@ -3,6 +3,7 @@
 import { createGap, expecting, findGaps, type Gap } from '../../history/gaps/gap.ts';
 import { faultTraits } from '../../nemesis/lookup.ts';
 import { joinWithAnd, pluralize } from '../../runtime/text.ts';
+import { fitShapes, limitsOf } from '../../trial/shapes/limits.ts';
 import { takesBulkKeys } from '../../trial/shapes/shapes.ts';
 import { selfTestOf } from '../../trial/spec/choices.ts';
 import { namedSystem } from '../../trial/spec/definitions.ts';
@@ -11,7 +12,7 @@ import { WORKLOADS } from '../../workload/registry.ts';
 import { buildSeedSpec, type Hunt, listPlannedFaults, listPlannedWorkloads, slowPlanOf } from './hunt.ts';
 import type { HuntTally } from './hunt-tally.ts';
 import { computeStandardCoverage } from './processes/standard/progress.ts';
-import { listShapedWorkloads } from './scenarios/shapes.ts';
+import { ALL_LENGTHS, listShapedWorkloads } from './scenarios/shapes.ts';
 import { computeSiteCoverage } from './servers/site-coverage.ts';
 import { findOmissions } from './untested.ts';
 import type { HuntParts } from './worlds.ts';
@@ -97,10 +98,13 @@ const scenarioOf = (fault: string): string => faultTraits(fault).words?.noun ?? 
 function listPossibleShapes({ main, onProcesses = main }: HuntParts, tally: HuntTally): string[] {
   const plan = slowPlanOf(main) ?? (tally.onProcesses > 0 ? slowPlanOf(onProcesses) : null);
   const { target } = main;
-  if (plan === null || tally.hasRefusedShapes || namedSystem(target).runsPrograms) return [];
+  if (plan === null || namedSystem(target).runsPrograms) return [];
   const workloads = listShapedWorkloads('lengths', target, { ...plan, timeMs: null });
+  const { keyPrefixBytes, valueBytes } =
+    workloads.length > 0 ? fitShapes(ALL_LENGTHS, limitsOf(buildSeedSpec(0, main))) : {};
   return [
-    ...(workloads.length > 0 ? ['long keys', 'long values'] : []),
+    ...(keyPrefixBytes ? ['long keys'] : []),
+    ...(valueBytes ? ['long values'] : []),
     ...(workloads.some((workload) => takesBulkKeys({ ...target, workload })) ? ['bulk keys'] : []),
   ];
 }

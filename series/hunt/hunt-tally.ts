@@ -73,8 +73,6 @@ export class HuntTally extends Tally {
   readonly pairs = new Map<string, number>();
   /** Which of long keys, long values and bulk keys were in a pass or a violation. */
   readonly triedShapes = new Set<string>();
-  /** In a pass, the preflight ruled some of them out. That pass has a gap for it. */
-  hasRefusedShapes = false;
   /** How often simulated servers crashed at each site. Undefined until a trial has reported its sites. */
   crashCounts: CrashCounts | undefined;
   /** The simulated seeds that were vacuous because too little succeeded. */
@@ -134,7 +132,7 @@ export class HuntTally extends Tally {
     this.#addReasons(trial);
   }
 
-  #addCoverage({ outcome, marks, tested, pairs, triedShapes, refusedShapes, crashSites }: TrialSummary): void {
+  #addCoverage({ outcome, marks, tested, pairs, triedShapes, crashSites }: TrialSummary): void {
     for (const [name, times] of Object.entries(marks)) {
       const sum = this.marks.get(name) ?? { times: 0, seeds: 0 };
       this.marks.set(name, { times: sum.times + times, seeds: sum.seeds + 1 });
@@ -145,7 +143,6 @@ export class HuntTally extends Tally {
       for (const name of pairs ?? []) increment(this.pairs, name);
       for (const name of triedShapes ?? []) this.triedShapes.add(name);
     }
-    this.hasRefusedShapes ||= outcome === 'pass' && refusedShapes !== undefined;
     if (crashSites !== undefined) this.crashCounts = addCrashCounts(this.crashCounts ?? {}, crashSites.counts);
   }
 

@@ -4,6 +4,6 @@ export interface Limits {
   readonly keyBytes?: number | undefined;
   /** The longest value, in bytes. With 0, values stay numbers. */
   readonly valueBytes?: number | undefined;
-  /** The most keys that it holds. */
+  /** The most keys that it holds, at least 50. */
   readonly keyCount?: number | undefined;
 }

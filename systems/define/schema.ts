@@ -75,7 +75,7 @@ const systemOrNodeFields = {
     .strictObject({
       keyBytes: z.number().int().min(0).optional(),
       valueBytes: z.number().int().min(0).optional(),
-      keyCount: z.number().int().min(1).optional(),
+      keyCount: z.number().int().min(50, 'must be 50 or more, or the store has no room for the probes').optional(),
     })
     .optional(),
   holdMs: z.union([holdTimeSchema, functionSchema], 'must be a number of milliseconds').optional(),

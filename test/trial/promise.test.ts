@@ -72,3 +72,31 @@ it('a stated limit is itself tried', async () => {
   const { outcome } = await run(({ value }) => isLonger(value, 999) && fail(), { limits: { valueBytes: 1000 } });
   expect(outcome).toBe('broken');
 });
+
+it.each<[string, Limit]>([
+  ['a follower fails on long values', ({ node, value }) => node === 'n3' && isLonger(value, 1000) && fail()],
+  ['a follower fails on long keys', ({ node, key }) => node === 'n3' && isLonger(key, 200) && fail()],
+  ['a value cannot grow', ({ isNew, value }) => !isNew && isLonger(value, 1000) && fail()],
+])('no limit excuses that %s', async (_, limit) => {
+  const { outcome, misunderstanding } = await run(limit);
+  expect({ outcome, hint: misunderstanding?.hint }).toEqual({
+    outcome: 'broken',
+    hint: expect.stringContaining('had taken before'),
+  });
+});
+
+it.each([60, 5000])('with room for %i keys, a limit on lengths is not taken for only numbers', async (keyCount) => {
+  const { misunderstanding } = await run(({ value }) => isLonger(value, 120) && fail(), { limits: { keyCount } });
+  expect(misunderstanding?.hint).toMatch(/valueBytes: [1-9]/);
+});
+
+it('the loss of only the first text is a violation', async () => {
+  const rows = new Map<string, Json>();
+  let texts = 0;
+  const client = () => ({
+    read: (key: string) => rows.get(key) ?? null,
+    write: (key: string, value: Json) => void ((typeof value !== 'string' || texts++ > 0) && rows.set(key, value)),
+  });
+  const system = defineSystem({ name: 'map', nodes: 3, command: () => ['true'], client });
+  expect((await runVirtualStore({ ...TRIAL, shapes: SHAPES }, system)).verdict.outcome).toBe('violation');
+});

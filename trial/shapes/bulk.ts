@@ -21,7 +21,7 @@ import { BULK_CHECK_MS, BULK_LOAD_MS } from '../spec/time-limit.ts';
 import { hasBackgroundFaults } from '../spec/traits.ts';
 import type { BulkResult } from './findings.ts';
 import { type FailedCall, insist, type ShapeFailure, unlessOk } from './insist.ts';
-import { describeLengths, suggestLimits } from './limits.ts';
+import { describeLengths, limitsOf, roomForBulkKeys, suggestLimits } from './limits.ts';
 import { formatBulkKey, SWEEP_KEYS } from './shapes.ts';
 import { SideKey } from './side-key.ts';
 
@@ -46,6 +46,8 @@ type Attempt = (client: TrialClient, key: SideKey, failures: number) => Coroutin
 
 export class BulkKeys {
   readonly result: BulkResult = { written: 0, deleted: 0, wrong: 0 };
+  /** How many keys the check of lengths has used. */
+  testKeyCount = 0;
   readonly #trial: TrialContext;
   readonly #keys: SideKey[] = [];
   /** Keys that were written elsewhere, and that `check` reads too. */
@@ -63,8 +65,9 @@ export class BulkKeys {
   }
 
   /** Stops at the first stage that shows a violation. The sweep comes first, so that a wrong length needs few keys. */
-  *load(count: number): Coroutine<ShapeFailure | null> {
-    const { clients, workload } = this.#trial;
+  *load(wanted: number): Coroutine<ShapeFailure | null> {
+    const { spec, clients, workload } = this.#trial;
+    const count = Math.max(0, Math.min(wanted, roomForBulkKeys(limitsOf(spec)) - this.testKeyCount));
     // Followers may refuse writes.
     const [writer] = clients.changedAt.keys();
     for (const client of clients.all.slice(0, CLIENTS_MAX))
@@ -99,7 +102,7 @@ export class BulkKeys {
       );
       return unreadable && { finalReads: { lastRoundStart, keysRead: 0, unreadable, judgeOptions: null } };
     }
-    const keyCount = this.result.written + this.#otherKeys.length + clients.changedKeys.size;
+    const keyCount = this.result.written + this.testKeyCount + clients.changedKeys.size;
     const lengths = describeLengths(clients.shaped?.encoding.lengthsOf(invocation.key) ?? {});
     const sent = [...lengths, `${pluralize(keyCount, 'key')} in the store`];
     // A scan that fails shows only that its keys are too many.

@@ -3,16 +3,20 @@
  * first failure shows which limit the system would have to state. Only the client's `NotDone` excuses one.
  *
  * A store or client may parse its keys or values as numbers. So a text that is no longer than plain data comes first,
- * and is not recorded: a wrong answer to it fails the check. Wrong answers to longer ones are left to the checker.
+ * and wrong answers to it fail the check if they persist. All other wrong answers are left to the checker.
+ *
+ * The longest key and value then go through every node, and replace a short value.
  */
 
 import { listWrites, rangeOf } from '../../history/declarations/keys-and-values.ts';
 import { isCompareAndSet } from '../../history/declarations/questions.ts';
 import type { Invocation } from '../../history/operation.ts';
+import { joinWithAnd } from '../../runtime/text.ts';
 import type { TrialClient, TrialContext } from '../phases/clients.ts';
 import type { Coroutine } from '../phases/coroutine.ts';
 import { buildMismatch } from '../phases/mismatch.ts';
 import { type AnsweredCall, isRefusal } from '../phases/probe.ts';
+import { systemOf } from '../spec/definitions.ts';
 import { allowsStaleReads } from '../spec/expect.ts';
 import { SHORTEST_KEY_BYTES, SHORTEST_VALUE_BYTES, type Shapes } from '../spec/shapes.ts';
 import type { BulkKeys } from './bulk.ts';
@@ -32,6 +36,9 @@ const KEY_STEPS = [16, 32, 64, 128, 250];
 /** A user's workload is asked this often for a value of one length. The longest ones are rare. */
 const DRAWS_MAX = 5000;
 
+/** Each step takes a key, so a store with room for fewer gets only the first and the last lengths. */
+const ALL_STEPS_KEYS_MIN = 200;
+
 type Attempt = (client: TrialClient, failures: number) => Coroutine<AnsweredCall | null>;
 
 export function* checkLengths(
@@ -43,6 +50,7 @@ export function* checkLengths(
   const found: { -readonly [name in keyof Lengths]: number } = {};
   let first: (AnsweredCall & { readonly lengths: Lengths }) | undefined;
   for (const name of ['keyBytes', 'valueBytes'] as const) {
+    keys.forgetSuspects();
     // Some limits are on the whole request, so values are tried on keys as long as the workload's.
     const { keyPrefixBytes } = fitShapes(encoding.shapes, found);
     const keyBytes = keyPrefixBytes && keyPrefixBytes + PLAIN_KEY_BYTES_MAX;
@@ -57,10 +65,42 @@ export function* checkLengths(
       break;
     }
   }
-  if (first === undefined) return Object.keys(found).length > 0 ? { refusedLengths: found } : {};
-  const hint = suggestLimits(trial.spec, describeLengths(first.lengths), found);
-  const expected = first.answer.outcome === 'ok' ? 'the same answer as with short keys and numbers' : undefined;
-  return { clientMismatch: buildMismatch(trial, first, expected, hint) };
+  if (first !== undefined) {
+    const hint = suggestLimits(trial.spec, describeLengths(first.lengths), found);
+    const expected = first.answer.outcome === 'ok' ? 'the same answer as with short keys and numbers' : undefined;
+    return { clientMismatch: buildMismatch(trial, first, expected, hint) };
+  }
+  const failure = yield* tryEveryNode(trial, keys, fitShapes(encoding.shapes, found));
+  return failure ?? (Object.keys(found).length > 0 ? { refusedLengths: found } : {});
+}
+
+/** No limit explains a failure here, because the store has taken these lengths before. */
+function* tryEveryNode(trial: TrialContext, keys: TestKeys, shapes: Shapes): Coroutine<ShapeFailure | null> {
+  const { keyPrefixBytes, bulkKeyBytes = [], valueBytes = [] } = shapes;
+  const longest = (lengths: readonly number[]): number | undefined => Math.max(0, ...lengths) || undefined;
+  const { guarantees, hasTrustedClient } = systemOf(trial.spec);
+  const nodes = guarantees?.leaderOnly || hasTrustedClient ? [undefined] : trial.clients.nodes;
+  const withLongestValue = {
+    keyBytes: keyPrefixBytes && keyPrefixBytes + PLAIN_KEY_BYTES_MAX,
+    valueBytes: longest(valueBytes),
+  };
+  const tries = [withLongestValue, { keyBytes: longest(bulkKeyBytes) }].filter(
+    (one) => describeLengths(one).length > 0,
+  );
+  for (const node of nodes)
+    for (const lengths of tries) {
+      const attempt = keys.createOverwrite(lengths);
+      const failed = yield* insist(trial, function* (client, failures) {
+        trial.clients.moveTo(client, node ?? client.home);
+        const exchange = yield* attempt(client, failures);
+        return exchange && isRefusal(exchange.answer) ? null : exchange;
+      });
+      if (failed?.outage) return { outage: failed.outage };
+      if (failed === null) continue;
+      const hint = `it was sent with ${joinWithAnd(describeLengths(lengths))}, which the store had taken before`;
+      return { clientMismatch: buildMismatch(trial, failed, undefined, hint) };
+    }
+  return null;
 }
 
 /** A user's workload may name its keys itself, so its preflight has the shapes. This explains a failure there. */
@@ -73,7 +113,8 @@ class TestKeys {
   readonly #trial: TrialContext;
   readonly #encoding: DataEncoding;
   readonly #bulk: BulkKeys;
-  #count = 0;
+  /** Those of earlier tries of a short text that had a wrong answer. */
+  #suspects: SideKey[] = [];
 
   constructor(trial: TrialContext, encoding: DataEncoding, bulk: BulkKeys) {
     this.#trial = trial;
@@ -93,8 +134,13 @@ class TestKeys {
     const shortest = name === 'valueBytes' && !isForUserWorkload ? [SHORTEST_VALUE_BYTES] : [];
     const lengths = [...new Set([...shortest, ...wanted])].sort((a, b) => a - b);
     const suffix = name === 'keyBytes' && !workload.traits.isRegister ? GROUP_SUFFIX_BYTES : 0;
-    // Each step takes a key.
-    return [SHORT_TEXT[name] + suffix, ...(limitsOf(spec).keyCount ? lengths.slice(-1) : lengths)];
+    const { keyCount = Infinity } = limitsOf(spec);
+    const isTried = (_: number, at: number) => keyCount >= ALL_STEPS_KEYS_MIN || at === 0 || at === lengths.length - 1;
+    return [SHORT_TEXT[name] + suffix, ...lengths.filter(isTried)];
+  }
+
+  forgetSuspects(): void {
+    this.#suspects = [];
   }
 
   createAttempt(lengths: Lengths, isShortText: boolean): Attempt {
@@ -116,14 +162,42 @@ class TestKeys {
     for (const call of calls) {
       const exchange = yield* call;
       const isWrong = keys.some(({ wrongResult }) => wrongResult !== undefined && !(mayBeStale && !wrongResult));
+      if (isWrong) this.#suspects.push(...keys.filter(({ wrongResult }) => wrongResult !== undefined));
       if (isWrong || exchange.answer.outcome !== 'ok') return exchange;
     }
+    // The store takes texts, so that does not explain the earlier answers.
+    this.#record([...this.#suspects.splice(0), ...keys], client);
     return null;
+  }
+
+  #record(keys: readonly SideKey[], client: TrialClient): void {
+    const { clients } = this.#trial;
+    clients.recordLate(keys.flatMap((key) => (key.wrongResult === undefined ? [] : key.takeUnrecorded())));
+    // The calls of any key may be recorded later, and must then be the last of their process.
+    clients.reconnect(client);
+  }
+
+  /** A value grows, is read, and shrinks again. */
+  createOverwrite(lengths: Lengths): Attempt {
+    if (this.#trial.workload.traits.hasOwnRules) return this.createAttempt(lengths, false);
+    const keys = this;
+    return function* (client, failures) {
+      const key = keys.#createKey(lengths);
+      const calls = [
+        key.writeShort(client, failures, 0),
+        key.write(client, failures),
+        key.read(client, failures),
+        key.writeShort(client, failures, 1),
+      ];
+      let failed: AnsweredCall | null = null;
+      for (const call of calls) failed ??= unlessOk(yield* call);
+      keys.#record([key], client);
+      return failed;
+    };
   }
 
   /** A read of one key that keeps failing is left to the final reads: the store has acknowledged that value. */
   *#tryLengths(client: TrialClient, lengths: Lengths, failures: number): Coroutine<AnsweredCall | null> {
-    const { clients } = this.#trial;
     const key = this.#createKey(lengths);
     const written = yield* key.write(client, failures);
     if (written.answer.outcome !== 'ok') return written;
@@ -136,9 +210,7 @@ class TestKeys {
     const second = yield* key.read(client, failures);
     if (first.answer.outcome === 'ok' && second.answer.outcome === 'info' && !second.answer.isTimeout) return second;
     const replaced = this.#hasCompareAndSet() ? yield* key.replace(client, failures) : written;
-    if (key.wrongResult !== undefined) clients.recordLate(key.takeUnrecorded());
-    // The calls of any key may be recorded later, and must then be the last of their process.
-    clients.reconnect(client);
+    this.#record([key], client);
     return unlessOk(replaced);
   }
 
@@ -165,8 +237,8 @@ class TestKeys {
   }
 
   #createKey(lengths: Lengths): SideKey {
-    const group = `k${FIRST_KEY_NUMBER + this.#count++}`;
+    const group = `k${FIRST_KEY_NUMBER + this.#bulk.testKeyCount++}`;
     this.#encoding.pinned.set(group, lengths);
-    return new SideKey(this.#trial, group, this.#count);
+    return new SideKey(this.#trial, group, this.#bulk.testKeyCount);
   }
 }

@@ -16,6 +16,9 @@ import { SHORTEST_VALUE_BYTES, type Shapes } from '../spec/shapes.ts';
 import type { Lengths } from './limits.ts';
 import { lengthsOf } from './shapes.ts';
 
+/** Under a key with lengths of its own, the values from here on become the shortest texts. */
+export const FIRST_SHORT_VALUE = 100_000;
+
 /** Errors and the results of changes may quote a key or a value. */
 const QUOTED_VALUE = /(v\d+_)[\w-]{40,}/g;
 const QUOTED_PREFIX = /x{12,}/g;
@@ -49,7 +52,9 @@ export class DataEncoding {
   lengthsOf(key: string | null, value?: number): Lengths {
     const group = groupOfKey(key ?? '');
     if (this.pinsPlainKeys) this.pinned.set(group, {});
-    const lengths = this.pinned.get(group) ?? lengthsOf(this.shapes, key, value);
+    const pinned = this.pinned.get(group);
+    if (pinned?.valueBytes && (value ?? 0) >= FIRST_SHORT_VALUE) return { ...pinned, valueBytes: SHORTEST_VALUE_BYTES };
+    const lengths = pinned ?? lengthsOf(this.shapes, key, value);
     return this.isForUserWorkload
       ? { ...lengths, valueBytes: lengthsOf(this.shapes, null, value).valueBytes }
       : lengths;

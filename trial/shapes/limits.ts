@@ -23,6 +23,9 @@ export const limitsOf = (spec: SpecNames): Limits => systemOf(spec).guarantees?.
 
 const reserveOf = (keyCount: number): number => Math.min(RESERVE.max, Math.ceil(RESERVE.share * keyCount));
 
+export const roomForBulkKeys = ({ keyCount }: Limits): number =>
+  keyCount === undefined ? Infinity : keyCount - reserveOf(keyCount);
+
 /** See `WorkloadParameters`. Without bulk keys, the workload has the whole store. */
 export function keysMaxOf(spec: CompleteSpec): number | undefined {
   const { keyCount } = limitsOf(spec);
@@ -33,7 +36,7 @@ export function keysMaxOf(spec: CompleteSpec): number | undefined {
 export function fitShapes(wanted: Shapes, { keyBytes = Infinity, valueBytes = Infinity, keyCount }: Limits): Shapes {
   const clamp = (lengths: readonly number[] = [], min: number, max: number): number[] =>
     max < min ? [] : [...new Set(lengths.map((bytes) => Math.min(bytes, max)))];
-  const bulkKeys = Math.min(wanted.bulkKeys ?? 0, keyCount === undefined ? Infinity : keyCount - reserveOf(keyCount));
+  const bulkKeys = Math.min(wanted.bulkKeys ?? 0, roomForBulkKeys({ keyCount }));
   const fitted = {
     keyPrefixBytes: Math.min(wanted.keyPrefixBytes ?? 0, keyBytes - PLAIN_KEY_BYTES_MAX),
     valueBytes: clamp(wanted.valueBytes, SHORTEST_VALUE_BYTES, valueBytes),

@@ -9,6 +9,7 @@ import { buildDelete } from '../../workload/operation-kinds.ts';
 import type { Clients, SideCall, TrialClient, TrialContext } from '../phases/clients.ts';
 import type { Coroutine } from '../phases/coroutine.ts';
 import type { AnsweredCall } from '../phases/probe.ts';
+import { FIRST_SHORT_VALUE } from './encoding.ts';
 
 export class SideKey {
   readonly key: string;
@@ -35,7 +36,7 @@ export class SideKey {
 
   *write(client: TrialClient, failures = 0): Coroutine<AnsweredCall> {
     // The checker tells writes apart by their values, and an earlier try with the same value adds nothing.
-    this.#unrecorded = [];
+    this.#unrecorded = this.#unrecorded.filter(({ value }) => value !== this.#value);
     const written = yield* this.#change(
       client,
       { f: 'write', key: this.key, value: this.#value },
@@ -45,6 +46,12 @@ export class SideKey {
     this.isWritten = written.answer.outcome === 'ok';
     this.isUnsettled ||= written.answer.outcome === 'info';
     return written;
+  }
+
+  /** Writes one of the values that stay short whatever lengths the key has. */
+  writeShort(client: TrialClient, failures: number, turn: number): Coroutine<AnsweredCall> {
+    const value = FIRST_SHORT_VALUE + turn;
+    return this.#change(client, { f: 'write', key: this.key, value }, value, failures);
   }
 
   /** Only for a key that is written and settled. */

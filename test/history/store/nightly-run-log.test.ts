@@ -90,3 +90,12 @@ test('a hunt that was stored as a pass has failed if its own shard found a viola
   expect(log.list()[0]?.items.map(({ outcome }) => outcome)).toEqual(['pass', 'violation', 'violation']);
   log.close();
 });
+
+test('a night whose record is cut off is an error that names it', () => {
+  const directory = scratchDirectory();
+  using log = openNightlyRunLog(directory, 'write');
+  const db = new BetterSqlite(join(directory, DATABASE_FILE));
+  db.prepare("INSERT INTO nights (id, started_at, record) VALUES ('2026-11-04', 5, ?)").run('{"format":');
+  db.close();
+  expect(() => log.list()).toThrow(/"2026-11-04" .* is invalid at "top level"/);
+});

@@ -32,14 +32,14 @@ it('one gap has the faults that the plan and the trials of a hunt lack', () => {
 
 it('a hunt names the shapes of data that no pass had', () => {
   expect(describeGaps(buildHunt(), [{ ...pass, triedShapes: ['long values'] }])).toContain(
-    'Untested data: long keys, bulk keys. Hunt with a longer --budget.',
+    'Untested data: long keys, bulk keys. Hunt with a longer --budget',
   );
   expect(describeGaps(buildHunt({ timeMs: 3000 }), [pass])).toContain('bulk keys. Drop --time');
 });
 
 it.each([
   ['a pass had them', buildHunt(), { triedShapes: ['long keys', 'long values', 'bulk keys'] }],
-  ['the store refused them', buildHunt(), { refusedShapes: 'no long keys' }],
+
   ['the user turned them off', buildHunt({}, { largeValues: false }), {}],
   ['the workload takes none', buildHunt({ workloads: ['counter'] }), {}],
 ])('untried shapes are no gap if %s', (_, hunt, change) => {
