@@ -38,7 +38,7 @@ const EFFECTS: Record<Purpose, Record<ResultClass, SeriesEffect>> = {
   repeat: ALWAYS_COUNTS,
   /** A recorded trial with fewer faults, or in another world. */
   variant: ALWAYS_COUNTS,
-  /** Starts the system, to see which methods its client has, or whether it takes long keys and values. */
+  /** Starts the system, to see which methods its client has, or whether it takes long and many keys. */
   planning: { clean: 'none', violation: 'find', outage: 'find', unfit: 'none', spoiled: 'spoils' },
   /**
    * Checks that a simulation is deterministic, or measures the election timeout. It may pause a node, although the user

@@ -109,7 +109,12 @@ export class WorkloadRun {
     this.deletes = parameters.deletes === true && this.traits.deletePercent > 0 && (operations?.has('delete') ?? true);
     const usesCas = this.traits.isRegister && this.traits.isAdjustable && (operations?.has('cas') ?? true);
     const hasUncontendedKey = parameters.bursts === true && usesCas;
-    this.#keys = new RotatingKeys(parameters, draws(parameters.seed, `${workload.name}.key`), hasUncontendedKey);
+    const keys = Math.min(parameters.keys, parameters.keysMax ?? Infinity);
+    this.#keys = new RotatingKeys(
+      { ...parameters, keys },
+      draws(parameters.seed, `${workload.name}.key`),
+      hasUncontendedKey,
+    );
     this.#uncontendedKey = hasUncontendedKey ? new UncontendedKey(this.#keys) : null;
     this.#keepsLeases = this.traits.expiry === 'allowed' && parameters.holdMs !== undefined;
     this.#draw = draws(parameters.seed, `${workload.name}.f`);

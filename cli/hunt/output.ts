@@ -16,7 +16,7 @@ import { pluralize, truncate } from '../../runtime/text.ts';
 import { describeFailure } from '../../series/describe-failure.ts';
 import type { FindGroup } from '../../series/finds/groups.ts';
 import { type KeptFind, NOT_REPRODUCED_MESSAGE, type ShrunkFind } from '../../series/finds/kept-find.ts';
-import { metUnstatedLimit } from '../../series/hunt/first-lengths.ts';
+import { metUnstatedLimit } from '../../series/hunt/first-shapes.ts';
 import { listHuntGaps } from '../../series/hunt/gaps.ts';
 import { formatSeedRerun, type Hunt, listPlannedWorkloads, slowPlanOf } from '../../series/hunt/hunt.ts';
 import type { HuntTally } from '../../series/hunt/hunt-tally.ts';
@@ -179,7 +179,9 @@ export function formatHuntResult(result: HuntResult, flags: HuntFlags): string {
 function suggestRemedy({ tally, preflightError }: HuntResult, { queue, budget, scenario }: HuntFlags): string | null {
   if (tally.gaveUp && metUnstatedLimit(tally.brokenOrUnknown)) return null;
   if (tally.gaveUp && tally.trials === 0)
-    return 'the hunt gave up; if the store is only slow to begin serving, raise --recovery-time';
+    return tally.brokenOrUnknown.some(({ ok }) => ok > 0)
+      ? null
+      : 'the hunt gave up; if the store is only slow to begin serving, raise --recovery-time';
   if (tally.gaveUp) return 'the hunt gave up, because it began with broken seeds';
   if (tally.hardlyServed) return HARDLY_SERVED_MESSAGE;
   if (tally.trials === 0 && queue !== undefined) return 'no worker finished a trial';

@@ -12,7 +12,7 @@ import { WORKLOADS } from '../../workload/registry.ts';
 import { buildSeedSpec, type Hunt, listPlannedFaults, listPlannedWorkloads, slowPlanOf } from './hunt.ts';
 import type { HuntTally } from './hunt-tally.ts';
 import { computeStandardCoverage } from './processes/standard/progress.ts';
-import { ALL_LENGTHS, listShapedWorkloads } from './scenarios/shapes.ts';
+import { ALL_SHAPES, listShapedWorkloads } from './scenarios/shapes.ts';
 import { computeSiteCoverage } from './servers/site-coverage.ts';
 import { findOmissions } from './untested.ts';
 import type { HuntParts } from './worlds.ts';
@@ -101,7 +101,7 @@ function listPossibleShapes({ main, onProcesses = main }: HuntParts, tally: Hunt
   if (plan === null || namedSystem(target).runsPrograms) return [];
   const workloads = listShapedWorkloads('lengths', target, { ...plan, timeMs: null });
   const { keyPrefixBytes, valueBytes } =
-    workloads.length > 0 ? fitShapes(ALL_LENGTHS, limitsOf(buildSeedSpec(0, main))) : {};
+    workloads.length > 0 ? fitShapes(ALL_SHAPES, limitsOf(buildSeedSpec(0, main))) : {};
   return [
     ...(keyPrefixBytes ? ['long keys'] : []),
     ...(valueBytes ? ['long values'] : []),

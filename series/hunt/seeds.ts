@@ -11,7 +11,7 @@ import { type JobExecutor, runSeries, type SeriesOptions } from '../series.ts';
 import type { TrialSummary } from '../summary.ts';
 import { AgedJobs, estimateBranchMs } from './aged/jobs.ts';
 import { GRACE_MS, withCutoff } from './budget.ts';
-import { metUnstatedLimit } from './first-lengths.ts';
+import { metUnstatedLimit } from './first-shapes.ts';
 import { buildSeedSpec, type Hunt } from './hunt.ts';
 import type { HuntTally } from './hunt-tally.ts';
 import { SeedOrder } from './processes/seed-order.ts';

@@ -20,7 +20,7 @@ import type { WorldKind } from '../../world/traits.ts';
 import type { Runner } from '../runner.ts';
 import { GRACE_MS } from './budget.ts';
 import { CATALOGUE, hasScenario, listScenarioNames, requireKnownScenario, simulatedKindOf } from './catalogue.ts';
-import { tryLengthsFirst } from './first-lengths.ts';
+import { tryShapesFirst } from './first-shapes.ts';
 import { createHostedHunt, type Hunt } from './hunt.ts';
 import { chooseDefaultWorld, type HuntPlanOptions, planHunt } from './processes/plan.ts';
 import { planProgramHunt } from './programs/plan.ts';
@@ -127,7 +127,7 @@ async function planWorlds(target: HuntTarget, runner: Runner, options: HuntParts
     // Calibration need only end before the hunt is cut off.
     const { hunt, refusal } = await planTraced(target, runner, { ...options, limitMs: budgetMs + CALIBRATION_MIN_MS });
     requireSimulator(refusal, options);
-    if (hunt.kind === 'servers') await tryLengthsFirst(hunt, runner, options);
+    if (hunt.kind === 'servers') await tryShapesFirst(hunt, runner, options);
     return { main: hunt };
   }
   if ((options.startMs ?? options.recoveryMs) !== undefined)
@@ -138,7 +138,7 @@ async function planWorlds(target: HuntTarget, runner: Runner, options: HuntParts
 async function planOnProcesses({ date: _, ...target }: HuntTarget, runner: Runner, options: HuntPartsOptions) {
   const plan = await planHunt(target, runner, options);
   const hunt = { kind: 'processes', world: 'processes', target, bugs: options.bugs, plan } as const;
-  if (!namedSystem(target).runsPrograms) await tryLengthsFirst(hunt, runner, options);
+  if (!namedSystem(target).runsPrograms) await tryShapesFirst(hunt, runner, options);
   return hunt;
 }
 

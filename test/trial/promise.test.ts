@@ -100,3 +100,13 @@ it('the loss of only the first text is a violation', async () => {
   const system = defineSystem({ name: 'map', nodes: 3, command: () => ['true'], client });
   expect((await runVirtualStore({ ...TRIAL, shapes: SHAPES }, system)).verdict.outcome).toBe('violation');
 });
+
+it('a store that is full at once is not told that its values are too long', async () => {
+  const { misunderstanding } = await run(({ isNew, size }) => isNew && size >= 8 && fail());
+  expect(misunderstanding?.hint).toMatch(/limits: \{ keyCount: \d+ \}$/);
+});
+
+it('a load with many keys at a time stays within keyCount', async () => {
+  const store = defineStore(({ isNew, size }) => isNew && size >= 100 && fail(), { limits: { keyCount: 100 } });
+  expect((await runVirtualStore({ ...TRIAL, keys: 200, writeOnceKeys: true }, store)).verdict.outcome).toBe('pass');
+});

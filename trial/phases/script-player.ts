@@ -28,8 +28,6 @@ export function playScript(trial: TrialContext, script: readonly ScriptCall[], h
         yield* sleep(clock, Math.max(0, beganAt + at - clock.now()));
         if (hooks.isOver()) return;
         const isRenewed = workload.traits.expiry === 'allowed' && isRenewedKey(key);
-        // The model would take a second grant for an extension, which this client does not promise.
-        if (isRenewed && !workload.renews) continue;
         const timeoutMs = isRenewed ? renewalTimeoutMs(spec) : spec.operationTimeoutMs;
         const home = hooks.resolveNode(node);
         // A store may free the locks of a connection that closes.

@@ -35,8 +35,12 @@ export function* countServingNodes(
   const isDemanded = (kind: string): boolean =>
     !leaderOnly || (leaderOnly === 'writes' && canOnlyRead && reads.includes(kind));
   const counted = workload.unconditionalKinds();
-  const others =
-    hasTrustedClient || clients.nodes.length === 1 ? [] : [...changes, ...(workload.deletes ? ['delete'] : [])];
+  // The workload draws these only after other calls, so they are not among its kinds.
+  const followUps = [
+    ...(workload.deletes ? ['delete'] : []),
+    ...(workload.traits.expiry !== null && system.operations.has('release') ? ['release'] : []),
+  ];
+  const others = hasTrustedClient || clients.nodes.length === 1 ? [] : [...changes, ...followUps];
   const demanded = [...new Set([...counted, ...others])].filter(isDemanded);
   const [watchKind] = workload.traits.followsFeed ? reads : [];
   function* takeSurvey(nodes: readonly string[], kinds: readonly string[], round: number, survey: ProbeSurvey) {
@@ -108,6 +112,8 @@ function explainFailure(trial: TrialContext, failed: AnsweredCall, survey: Probe
     reads.length > 0 && reads.every(({ answer }) => answer.outcome === 'ok')
       ? ['takes writes', '"writes"']
       : ['serves', 'true'];
+  // If two nodes take this call, no leader explains why a third does not.
+  const isOnlyOne = findServingNodes(survey, operationKindOf(failed.invocation)).length <= 1;
   const hint = `if only the leader ${what}, add this to the system: leaderOnly: ${value}`;
-  return buildMismatch(trial, failed, EVERY_NODE_SERVES, hint);
+  return buildMismatch(trial, failed, EVERY_NODE_SERVES, isOnlyOne ? hint : undefined);
 }

@@ -34,6 +34,8 @@ const WRONG_KEYS_MAX = 3;
 const SUSPECT_KEYS_MAX = 20;
 /** A stage ends once its clients have had this many failures each, without a success between them. */
 const FAILURES_PER_CLIENT_MAX = 8;
+/** A stage's time in a trial that is only a preflight, which must leave a hunt its budget. */
+const BRIEF_LOAD_MS = 5000;
 const READ_TRIES = 4;
 /** More would only wait in a slow store's queue, until their calls time out. */
 const CLIENTS_MAX = 8;
@@ -46,8 +48,8 @@ type Attempt = (client: TrialClient, key: SideKey, failures: number) => Coroutin
 
 export class BulkKeys {
   readonly result: BulkResult = { written: 0, deleted: 0, wrong: 0 };
-  /** How many keys the check of lengths has used. */
-  testKeyCount = 0;
+  /** The keys that the check of lengths has tried to write. */
+  readonly testKeys: SideKey[] = [];
   readonly #trial: TrialContext;
   readonly #keys: SideKey[] = [];
   /** Keys that were written elsewhere, and that `check` reads too. */
@@ -60,6 +62,15 @@ export class BulkKeys {
     this.#isStrict = !allowsStaleReads(trial.spec.expect) && trial.spec.model === undefined;
   }
 
+  /** About how many keys the trial has put into the store. */
+  countStoredKeys(): number {
+    return this.result.written + this.#countTestKeys() + this.#trial.clients.changedKeys.size;
+  }
+
+  #countTestKeys(): number {
+    return this.testKeys.filter(({ isWritten }) => isWritten).length;
+  }
+
   include(key: SideKey): void {
     this.#otherKeys.push(key);
   }
@@ -67,7 +78,7 @@ export class BulkKeys {
   /** Stops at the first stage that shows a violation. The sweep comes first, so that a wrong length needs few keys. */
   *load(wanted: number): Coroutine<ShapeFailure | null> {
     const { spec, clients, workload } = this.#trial;
-    const count = Math.max(0, Math.min(wanted, roomForBulkKeys(limitsOf(spec)) - this.testKeyCount));
+    const count = Math.max(0, Math.min(wanted, roomForBulkKeys(limitsOf(spec)) - this.#countTestKeys()));
     // Followers may refuse writes.
     const [writer] = clients.changedAt.keys();
     for (const client of clients.all.slice(0, CLIENTS_MAX))
@@ -79,7 +90,7 @@ export class BulkKeys {
     ];
     for (const stage of stages) {
       const failed = this.#hasProof() ? null : ((yield* stage) ?? (yield* this.#readSample()));
-      const failure = failed && (yield* this.#explain(failed));
+      const failure = failed && (yield* this.explain(failed));
       if (failure !== null) return failure;
     }
     for (const client of clients.all) clients.moveTo(client);
@@ -87,7 +98,7 @@ export class BulkKeys {
   }
 
   /** Each length has been written before, so it is the number of keys that is new. Null if the call works after all. */
-  *#explain({ outage, ...failed }: FailedCall): Coroutine<ShapeFailure | null> {
+  *explain({ outage, ...failed }: FailedCall): Coroutine<ShapeFailure | null> {
     const trial = this.#trial;
     const { spec, clients } = trial;
     const { invocation } = failed;
@@ -102,7 +113,7 @@ export class BulkKeys {
       );
       return unreadable && { finalReads: { lastRoundStart, keysRead: 0, unreadable, judgeOptions: null } };
     }
-    const keyCount = this.result.written + this.testKeyCount + clients.changedKeys.size;
+    const keyCount = this.countStoredKeys();
     const lengths = describeLengths(clients.shaped?.encoding.lengthsOf(invocation.key) ?? {});
     const sent = [...lengths, `${pluralize(keyCount, 'key')} in the store`];
     // A scan that fails shows only that its keys are too many.
@@ -171,7 +182,7 @@ export class BulkKeys {
   *#runAndInsist(keys: readonly SideKey[], attempt: Attempt): Coroutine<FailedCall | null> {
     const trial = this.#trial;
     const { clock } = trial.system.world;
-    const endsAt = clock.now() + BULK_LOAD_MS * MS;
+    const endsAt = clock.now() + (trial.spec.onlyPreflight ? BRIEF_LOAD_MS : BULK_LOAD_MS) * MS;
     const pending = keys.values();
     for (;;) {
       const failedKeys: SideKey[] = [];

@@ -60,6 +60,9 @@ export function* checkLengths(
       const failed = yield* insist(trial, keys.createAttempt(lengths, step === 0));
       if (failed === null) continue;
       if (failed.outage) return { outage: failed.outage };
+      const plain = trial.workload.traits.hasOwnRules ? null : yield* insist(trial, keys.createAttempt({}, false));
+      // The store takes no new key at all, so the length is not to blame.
+      if (plain !== null) return (yield* bulk.explain(plain)) ?? {};
       found[name] = step > 1 ? (steps[step - 1] as number) : 0;
       if (!isRefusal(failed.answer)) first ??= { ...failed, lengths };
       break;
@@ -237,8 +240,11 @@ class TestKeys {
   }
 
   #createKey(lengths: Lengths): SideKey {
-    const group = `k${FIRST_KEY_NUMBER + this.#bulk.testKeyCount++}`;
+    const { testKeys } = this.#bulk;
+    const group = `k${FIRST_KEY_NUMBER + testKeys.length}`;
     this.#encoding.pinned.set(group, lengths);
-    return new SideKey(this.#trial, group, this.#bulk.testKeyCount);
+    const key = new SideKey(this.#trial, group, testKeys.length + 1);
+    testKeys.push(key);
+    return key;
   }
 }

@@ -87,6 +87,9 @@ export interface TrialEvidence {
 /** If Ordeal held up the nodes' messages for more of the trial than this, the nodes are not blamed for being late. */
 const STALLED_SHARE_MAX = 0.4;
 
+/** Fewer renewals may all time out by chance. */
+const HUNG_RENEWALS_MIN = 3;
+
 /** The checker gave up, so the history may hold a contradiction. */
 export const UNDECIDED_CODES = [
   'search-undecided',
@@ -242,7 +245,7 @@ function whyPreflightFailed({ spec, drive, unconnected = [] }: Assessment): Reas
   const reasons = preflightReasons(drive.clientMismatch);
   // Nodes that have never met look like followers that serve nothing.
   if (drive.clientMismatch.expected === EVERY_NODE_SERVES && unconnected.length === spec.nodes)
-    return [...reasons, NO_PEER_CONNECTED];
+    return reasons.toSpliced(-1, 0, NO_PEER_CONNECTED);
   if (systemOf(spec).roles === undefined || unconnected.length === 0) return reasons;
   return [...reasons, `${describeNeverConnected(unconnected)}: see the logs under "nodes" in the results folder`];
 }
@@ -267,7 +270,8 @@ function whyHistoryUnreliable(
 function whyRenewalHung({ operations, faults }: Assessment): Reasons | false {
   const renewals = listRenewals(operations);
   const hasHung =
-    renewals.every(({ outcome }) => outcome === 'info') && renewals.some((one) => metNoFault(one, faults));
+    renewals.every(({ outcome }) => outcome === 'info') &&
+    renewals.filter((one) => metNoFault(one, faults)).length >= HUNG_RENEWALS_MIN;
   return hasHung && !lacksRefusal(operations) && [because('renewal-unanswered')];
 }
 

@@ -46,11 +46,11 @@ const KEY_PREFIX_BYTES = [6, 14, 30, 62, 125, 253, 253, 300];
  */
 const BULK_KEYS = { simulated: [1700, 1700, 3800], real: [4700, 10_000, 16_500] };
 
-/** Every length that a seed may have, with hardly any bulk keys. */
-export const ALL_LENGTHS = {
+/** Every length that a seed may have, and the fewest of its many keys. */
+export const ALL_SHAPES = {
   keyPrefixBytes: Math.max(...KEY_PREFIX_BYTES),
   valueBytes: VALUE_BYTES,
-  bulkKeys: 1,
+  bulkKeys: Math.min(...BULK_KEYS.simulated),
   bulkKeyBytes: KEY_BYTES,
 };
 

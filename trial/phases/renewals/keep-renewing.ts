@@ -20,6 +20,8 @@ export const RENEWING_CLIENTS = 2;
 const INTERVAL = 0.25;
 const TIMEOUT = 0.15;
 const TIMEOUT_MIN_MS = 100;
+/** A slow store may take this many times as long as for the first grant. */
+const SLOWDOWN = 2;
 /** Pauses between two leases keep the calls within this share of the trial's rate. */
 const RATE_SHARE_MAX = 0.6;
 
@@ -38,7 +40,8 @@ export function* keepRenewing({ spec, system, clients }: TrialContext, phase: Ph
   const [holder, rival] = clients.all.slice(-RENEWING_CLIENTS) as [TrialClient, TrialClient];
   const holdNs = (holdMsOf(spec) ?? 0) * MS;
   const intervalNs = Math.ceil(INTERVAL * holdNs);
-  const timeoutNs = renewalTimeoutMs(spec) * MS;
+  const timeoutMaxNs = spec.operationTimeoutMs * MS;
+  let timeoutNs = timeoutMaxNs;
   const callGapNs = spec.ratePerSecond && Math.ceil(1e9 / (RATE_SHARE_MAX * spec.ratePerSecond));
   let calls = 0;
 
@@ -56,7 +59,11 @@ export function* keepRenewing({ spec, system, clients }: TrialContext, phase: Ph
 
   function* holdLease(key: string, owner: string): Coroutine {
     const endsAt = clock.now() + HOLD_TIMES_PER_TENURE * holdNs;
+    const askedAt = clock.now();
+    // The first grant is in no hurry, and shows how long the store takes to answer.
+    timeoutNs = timeoutMaxNs;
     if ((yield* acquire(holder, key, owner)) !== 'granted') return yield* sleep(clock, intervalNs);
+    timeoutNs = Math.min(timeoutMaxNs, Math.max(renewalTimeoutMs(spec) * MS, SLOWDOWN * (clock.now() - askedAt)));
     while (clock.now() < endsAt && !phase.isOver()) {
       yield* sleep(clock, intervalNs);
       if ((yield* acquire(rival, key, `rival-${rival.count}`)) === 'granted') return;

@@ -1,0 +1,44 @@
+/**
+ * The seeds with long or many keys and values come late in a hunt. So that a store with an unstated limit is told
+ * within seconds, the hunt begins with a preflight of such data, for each workload that takes it.
+ */
+
+import { hasUnstatedLimit } from '../../trial/shapes/limits.ts';
+import { SWEEP_KEYS } from '../../trial/shapes/shapes.ts';
+import { systemOf } from '../../trial/spec/definitions.ts';
+import { isFileName } from '../../trial/spec/file-name.ts';
+import { parseSpec } from '../../trial/spec/spec.ts';
+import type { Runner } from '../runner.ts';
+import type { TrialSummary } from '../summary.ts';
+import type { Hunt } from './hunt.ts';
+import type { HuntPlanOptions } from './processes/plan.ts';
+import type { PlannedHunt } from './scenarios/generator.ts';
+import { ALL_SHAPES, listShapedWorkloads } from './scenarios/shapes.ts';
+
+/** A shorter hunt may never come to such a seed. */
+const SEEDS_MIN = 10;
+
+export async function tryShapesFirst(
+  { target, plan, world }: Hunt & PlannedHunt,
+  runner: Runner,
+  options: HuntPlanOptions & { readonly seedsMax?: number | undefined; readonly scenario?: string | undefined },
+): Promise<void> {
+  const { tally, signal, seedsMax = Infinity, scenario, onPlanning } = options;
+  const workloads = listShapedWorkloads('lengths', target, plan);
+  if (!isFileName(target.system ?? '') || seedsMax < SEEDS_MIN || scenario !== undefined) return;
+  const { sizes, startMs, recoveryMs } = plan;
+  const add = (trial: TrialSummary): void => (trial.outcome === 'broken' ? tally.giveUpAfter(trial) : tally.add(trial));
+  for (const workload of workloads) {
+    if (tally.outcome === 'broken' || tally.outcome === 'violation') return;
+    onPlanning?.(`trying long and many keys and values with ${workload}`);
+    const fields = { seed: 0, faults: [], schedule: [], onlyPreflight: true, nodes: sizes[0], startMs, recoveryMs };
+    const spec = parseSpec({ ...target, ...fields, world, workload });
+    // An existing cluster would keep the keys.
+    const shapes = { ...ALL_SHAPES, ...(systemOf(spec).existingCluster && { bulkKeys: SWEEP_KEYS }) };
+    await runner.run({ ...spec, shapes }, { purpose: 'planning', tally: { add }, signal });
+  }
+}
+
+/** Every further seed with such data would be broken too. */
+export const metUnstatedLimit = (trials: readonly TrialSummary[]): boolean =>
+  trials.some(({ reasons }) => reasons.some(hasUnstatedLimit));
