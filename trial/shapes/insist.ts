@@ -1,6 +1,7 @@
 /** Repeats a call with long or many keys that has failed before any fault, to tell a limit from a busy store. */
 
 import type { PreflightMismatch } from '../../checker/verdict.ts';
+import { MS } from '../../history/time-units.ts';
 import type { TrialClient, TrialContext } from '../phases/clients.ts';
 import type { Coroutine } from '../phases/coroutine.ts';
 import type { FinalReads } from '../phases/final-reads.ts';
@@ -22,6 +23,12 @@ const INSIST_MS = 3000;
 /** Each repetition waits as if the call had failed this much more often, in case the machine is busy. */
 const FAILURES_PER_ROUND = 3;
 
+/** The share of the recovery time for which plain writes may fail with errors. */
+const ERRORS_SHARE = 1 / 3;
+
+const isHang = (outage: RecoveryOutage | null): boolean =>
+  outage !== null && (outage.exchange === null || outage.exchange.answer.isTimeout === true);
+
 export const unlessOk = (exchange: AnsweredCall): AnsweredCall | null =>
   exchange.answer.outcome === 'ok' ? null : exchange;
 
@@ -42,12 +49,15 @@ export function* insist(
     // The attempts may be recorded later, and must then be the last operations of their process.
     clients.reconnect(client);
     const survey: ProbeSurvey = new Map();
-    const outage = yield* awaitService(trial, () => clients.nodes, writes, null, system.world.clock.now(), survey);
+    const now = system.world.clock.now();
+    const awaitWrite = (since: number) => awaitService(trial, () => clients.nodes, writes, null, since, survey);
+    // A store that answers with errors may only be full, and is not accused. So it need not get the whole time.
+    const early = yield* awaitWrite(now - Math.floor((1 - ERRORS_SHARE) * spec.recoveryMs) * MS);
+    const outage = isHang(early) ? yield* awaitWrite(now) : early;
     const serving = findServingNodes(survey, writes[0] ?? '');
     clients.reconnect(client, serving[round % serving.length]);
     if (outage === null) failed = yield* attempt(client, FAILURES_PER_ROUND * (1 + round));
-    // A store that answers with errors may only be full.
-    else if (outage.exchange?.answer.isTimeout || outage.exchange === null) failed = failed && { ...failed, outage };
+    else if (isHang(outage)) failed = failed && { ...failed, outage };
     return outage === null ? failed : null;
   }
   if (failed !== null) yield* deadlines.retry(repeat, { limitMs: Math.min(INSIST_MS, spec.recoveryMs) });
