@@ -24,7 +24,7 @@ export class Deadlines {
   readonly #clock: Clock;
   readonly #recoveryMs: number;
   /** When each healed wall clock will show again the latest time that it has shown. */
-  #clocksCatchUpAt = 0;
+  #clocksCatchUpAt = -Infinity;
 
   constructor(clock: Clock, recoveryMs: number) {
     this.#clock = clock;

@@ -38,3 +38,7 @@ it.each([
 ] as const)('after a clock fault with %j, the time that healing stepped back is added', (params, seconds) => {
   expect(findLastLook(params)).toBeCloseTo(seconds);
 });
+
+it('a wait may count from before the start of its trial', () => {
+  expect(new Deadlines({} as Clock, 30_000).after(-20 * SECOND)).toBe(10 * SECOND);
+});
