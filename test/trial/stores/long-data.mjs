@@ -40,7 +40,9 @@ export default defineNode({
         if (f === 'scan') {
           const found = [...values].filter(isInRange).sort(([a], [b]) => (a < b ? -1 : 1));
           const isTooLarge = flaw === 'limits-answers' && JSON.stringify(found).length > 400;
-          return isTooLarge ? reply.notDone('answer too large') : reply.ok(found.slice(0, flaw === 'scans-one-page' ? 8 : undefined));
+          return isTooLarge
+            ? reply.notDone('answer too large')
+            : reply.ok(found.slice(0, flaw === 'scans-one-page' ? 8 : undefined));
         }
         if (f === 'delete') values.delete(key);
         else values.set(key, value);
