@@ -7,3 +7,6 @@ export interface Limits {
   /** The most keys that it holds, at least 50. */
   readonly keyCount?: number | undefined;
 }
+
+/** The probes and the workload need about this many keys. */
+export const KEY_COUNT_MIN = 50;

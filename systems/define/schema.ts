@@ -6,6 +6,7 @@ import { z } from 'zod';
 import { functionSchema, schemaMatching } from '../../runtime/matching-schema.ts';
 import { NETWORK_MODES } from '../../world/hosts.ts';
 import type { NodeDefinition } from './hosted/node.ts';
+import { KEY_COUNT_MIN } from './limits.ts';
 import { NODES_OF_ROLES_MAX } from './roles.ts';
 import type { AnySystem, OptionDefaults, System } from './system.ts';
 
@@ -75,7 +76,11 @@ const systemOrNodeFields = {
     .strictObject({
       keyBytes: z.number().int().min(0).optional(),
       valueBytes: z.number().int().min(0).optional(),
-      keyCount: z.number().int().min(50, 'must be 50 or more, or the store has no room for the probes').optional(),
+      keyCount: z
+        .number()
+        .int()
+        .min(KEY_COUNT_MIN, `must be ${KEY_COUNT_MIN} or more, or the store has no room for a trial`)
+        .optional(),
     })
     .optional(),
   holdMs: z.union([holdTimeSchema, functionSchema], 'must be a number of milliseconds').optional(),

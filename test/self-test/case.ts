@@ -231,7 +231,7 @@ export const CRITICAL_SIZES = {
   longValueBytes: 64,
   manyKeys: 100,
   /** Room for one long entry of a scan, or for fifteen plain ones. */
-  answerBytes: 260,
+  answerBytes: 500,
 };
 
 /** `jam` is a fault of the system file's own. */

@@ -8,6 +8,7 @@ import { listReads, rangeOf } from '../../history/declarations/keys-and-values.t
 import { isDelete } from '../../history/declarations/questions.ts';
 import { MS } from '../../history/time-units.ts';
 import { joinWithAnd, pluralize } from '../../runtime/text.ts';
+import { KEY_COUNT_MIN } from '../../systems/define/limits.ts';
 import type { ClientAnswer } from '../../systems/running-system.ts';
 import type { NodeId } from '../../world/world.ts';
 import type { TrialClient, TrialContext } from '../phases/clients.ts';
@@ -117,7 +118,9 @@ export class BulkKeys {
     const lengths = describeLengths(clients.shaped?.encoding.lengthsOf(invocation.key) ?? {});
     const sent = [...lengths, `${pluralize(keyCount, 'key')} in the store`];
     // A scan that fails shows only that its keys are too many.
-    const found = { keyCount: rangeOf(invocation) === null ? keyCount : Math.ceil(keyCount / 2) };
+    const found = {
+      keyCount: rangeOf(invocation) === null ? keyCount : Math.max(KEY_COUNT_MIN, Math.ceil(keyCount / 2)),
+    };
     const hint = isDelete(invocation) ? `it was sent with ${joinWithAnd(sent)}` : suggestLimits(spec, sent, found);
     return { clientMismatch: buildMismatch(trial, failed, undefined, hint) };
   }

@@ -14,7 +14,7 @@ import {
 } from '../case.ts';
 
 /** Half of the `keyCount` goes to bulk keys, which one scan must return. */
-const SCANNABLE = { keyBytes: 0, valueBytes: 0, keyCount: 24 };
+const SCANNABLE = { keyBytes: 0, valueBytes: 0, keyCount: 50 };
 
 function limitFields({ quirks, workload, ownWorkload }: Case) {
   const has = (quirk: Quirk): boolean => quirks.includes(quirk);

@@ -160,7 +160,7 @@ export const SIMULATED_PROGRAMS: FoundCases = {
     },
     patience: 2,
     outcome: 'pass',
-    says: /Not simulated/,
+    says: /Untested worlds: simulator/,
   },
   'a program that exits only when simulated, and whose sequential calls never overlap on processes': {
     fields: {
