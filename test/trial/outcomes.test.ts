@@ -97,8 +97,8 @@ describe.each(Object.entries(ROWS))('%s', (outcome, rows) => {
 it.each([
   ['leader-only+leader-moves', 'plain', { nodes: 2, recoveryMs: 30_000 }, 'pass'],
   ['n3-refuses-reads', 'keyless', { ...gossip, recoveryMs: 200 }, 'unknown'],
-])('a store that is %s is broken until it states leaderOnly', async (store, client, spec, outcome) => {
+])('a store that is %s is broken unless it states leaderOnly', async (store, client, spec, outcome) => {
   const fields = { ...USUAL, options: { store, client }, ...spec };
-  expect((await runVirtualStore(fields)).sentence).toContain('leaderOnly: true');
+  expect((await runVirtualStore(fields)).sentence).toContain('expected every node to serve');
   expect((await runVirtualStore(fields, { ...flawedSystem, leaderOnly: true })).verdict.outcome).toBe(outcome);
 });

@@ -26,6 +26,6 @@ it('a pass shows its three most important gaps, each with what to do', () => {
 it('--verbose and a fold of the page have the rest', () => {
   expect(formatResult({ headline: 'PASS', gaps }, { verbose: true })).toMatch(/thread.*\n +Of an earlier version\.\n$/);
   expect(renderRankedGaps(gaps)?.markup).toMatch(
-    /--workload\.<\/li><\/ul><details><summary>2 more.*thread.*earlier version/,
+    /that calls them\.<\/li><\/ul><details><summary>2 more.*thread.*earlier version/,
   );
 });

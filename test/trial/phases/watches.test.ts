@@ -79,7 +79,7 @@ async function runFeed(habit: string, leaderOnly = false) {
 }
 
 it.each(['only-n3', 'n2-refuses-late'])('a feed that not every node serves must say so: %s', async (habit) => {
-  expect((await runFeed(habit)).reasons.at(-1)).toContain('leaderOnly: true');
+  expect((await runFeed(habit)).misunderstanding?.expected).toContain('every node to serve');
   // It is vacuous only because its nodes never talk to each other.
   expect(await runFeed(habit, true)).toMatchObject({ valid: true, outcome: 'vacuous', anomalies: [] });
 });
