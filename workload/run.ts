@@ -236,7 +236,8 @@ export class WorkloadRun {
    */
   drawProbe(client: number, count: number, kind: string): Invocation {
     const key = (): string => (this.#keyForProbes ??= this.#keys.allocateExtraKey());
-    if (this.deletes && isDelete({ f: kind }) && !this.kinds().changes.includes(kind)) return buildDelete(key());
+    if (this.deletes && isDelete({ f: kind }) && !this.kinds().changes.includes(kind))
+      return buildDelete(this.#lastProbedKey ?? key());
     const freeCount = this.#scriptedNumbers.has(count) ? count + SCRIPT_NUMBER_LIMIT : count;
     const turn = { ...this.#createTurn(client, count), key, count: freeCount };
     const search = (): Invocation | undefined => {

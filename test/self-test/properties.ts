@@ -435,8 +435,11 @@ function factsOf(run: Run): { readonly [name: string]: unknown } {
   };
 }
 
-/** Leaves out what a rerun takes from the recorded trial: whom each fault hit, and the retries after the schedule. */
-function plannedPartOf(spec: CompleteSpec): CompleteSpec {
+/**
+ * Leaves out what a rerun takes from the recorded trial: whom each fault hit, the retries after the schedule, and the
+ * environment, to which the shell of a piped configuration adds variables.
+ */
+function plannedPartOf({ environment: _, ...spec }: CompleteSpec): CompleteSpec {
   const planned = spec.schedule.filter(({ recorded, at }) => recorded === undefined || at < spec.timeMs * MS);
   return { ...spec, schedule: planned.map(dropRecordedTargets) };
 }
