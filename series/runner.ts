@@ -33,7 +33,7 @@ import { AdmissionControl, watchLoad } from './machine-load.ts';
 import { needsRerunAlone, resolveRerun } from './overload.ts';
 import { hasOwnFailure, type Preflight, Profiles } from './profile/profiles.ts';
 import type { JobExecutor } from './series.ts';
-import type { RecordedTrial, TrialEvent, TrialSummary } from './summary.ts';
+import type { Purpose, RecordedTrial, TrialEvent, TrialSummary } from './summary.ts';
 import { Tally } from './tally.ts';
 
 export interface RunnerOptions {
@@ -64,6 +64,8 @@ export interface RunnerTrialOptions extends Omit<ChildRunOptions, 'earlier' | 'p
   readonly withExecution?: boolean;
   /** Lets the user drive the trial interactively. Needs a runner that is `inProcess`. */
   readonly replDriver?: ReplDriver;
+  /** Set by the runner, for a failed preflight that takes the place of a trial. */
+  readonly standsIn?: boolean;
   /** Called before the trial runs a second time. */
   readonly onRerun?: () => void;
   /** Called before a simulated failure is tried on processes. */
@@ -82,6 +84,8 @@ interface WaitingTrial extends Pick<RunnerTrialOptions, 'signal' | 'closing' | '
   readonly isAlone: boolean;
   admit(mayRun: boolean): void;
 }
+
+const RERUN_PURPOSES: readonly Purpose[] = ['repeat', 'baseline', 'variant'];
 
 /** Trials on processes mostly wait, for timeouts and elections. */
 const TRIALS_PER_CORE_MAX = 6;
@@ -136,11 +140,16 @@ export class Runner {
     const preflight = found && (await found);
     const unconfirmed = await this.#runWithOverloadRetry(spec, { ...options, preflight: preflight?.preflight });
     if (unconfirmed === null) return null;
-    if (this.#profiles.learnNetwork(spec, unconfirmed)) {
+    const runInstead = (other: CompleteSpec): Promise<TrialSummary | null> => {
       if (store && unconfirmed.stored) discardTrial(store, unconfirmed.stored.id);
       if (unconfirmed.stored?.reportPath) rmSync(unconfirmed.stored.reportPath, { force: true });
-      return this.run(spec, { ...options, closing: undefined, onTaken: undefined });
-    }
+      return this.run(other, { ...options, closing: undefined, onTaken: undefined });
+    };
+    if (this.#profiles.learnNetwork(spec, unconfirmed)) return runInstead(spec);
+    // A preflight alone tests too little to show that its failure is gone, so the whole trial follows a clean one.
+    const isCleanPreflight = spec.onlyPreflight && !['violation', 'broken'].includes(unconfirmed.outcome);
+    if (isCleanPreflight && RERUN_PURPOSES.includes(purpose) && !options.standsIn && !options.signal?.aborted)
+      return runInstead({ ...spec, onlyPreflight: undefined });
     // A shrunk trial asks only whether its own operations still fail.
     if (preflight && hasOwnFailure(preflight) && !hasPickedOperations(spec) && !spec.idle) {
       if (unconfirmed.outcome !== 'violation') return this.#runInPlaceOf(spec, preflight.spec, options);
@@ -158,7 +167,7 @@ export class Runner {
   /** A preflight that has failed takes the place of a trial that found nothing. */
   async #runInPlaceOf({ seed }: CompleteSpec, spec: CompleteSpec, options: RunnerTrialOptions) {
     const tally = { add: (trial: TrialSummary) => options.tally.add({ ...trial, seed, spec }) };
-    const trial = await this.run(spec, { ...options, tally, closing: undefined, onTaken: undefined });
+    const trial = await this.run(spec, { ...options, tally, standsIn: true, closing: undefined, onTaken: undefined });
     return trial && { ...trial, seed, spec };
   }
 

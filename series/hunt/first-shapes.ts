@@ -17,6 +17,8 @@ import { ALL_SHAPES, listShapedWorkloads } from './scenarios/shapes.ts';
 
 /** A shorter hunt may never come to such a seed. */
 const SEEDS_MIN = 10;
+/** The main phase that follows once a rerun of a failed preflight is clean. */
+const RERUN_MS = 1000;
 
 export async function tryShapesFirst(
   { target, plan, world }: Hunt & PlannedHunt,
@@ -32,7 +34,7 @@ export async function tryShapesFirst(
     if (tally.outcome === 'broken' || tally.outcome === 'violation') return;
     onPlanning?.(`trying long and many keys and values with ${workload}`);
     const fields = { seed: 0, faults: [], schedule: [], onlyPreflight: true, nodes: sizes[0], startMs, recoveryMs };
-    const spec = parseSpec({ ...target, ...fields, world, workload });
+    const spec = parseSpec({ ...target, ...fields, world, workload, timeMs: RERUN_MS });
     // An existing cluster would keep the keys.
     const shapes = { ...ALL_SHAPES, ...(systemOf(spec).existingCluster && { bulkKeys: SWEEP_KEYS }) };
     await runner.run({ ...spec, shapes }, { purpose: 'planning', tally: { add }, signal });

@@ -5,6 +5,7 @@ import { MS } from '../../history/time-units.ts';
 import { describeShapes } from '../../reports/trial/sentence/shapes.ts';
 import { withScratchDatabase } from '../../series/executors/stored-run.ts';
 import { KnownFailures } from '../../series/nightly/failures/known-failures.ts';
+import { selectPreflightFields } from '../../series/profile/preflight.ts';
 import { withRunner } from '../../series/runner.ts';
 import { Tally } from '../../series/tally.ts';
 import { DataEncoding, padValue } from '../../trial/shapes/encoding.ts';
@@ -73,6 +74,16 @@ async function runAsCommand(spec: CompleteSpec, tally: Tally) {
 it('a crash in the preflight is a trial of its own, even if the trial that was asked for is too short to meet it', async () => {
   const trial = await runAsCommand(buildSpec('exits-later', 'prompt', { keys: 1 }), new Tally());
   expect(trial).toMatchObject({ outcome: 'violation', spec: { onlyPreflight: true } });
+});
+
+it('the rerun of a failed preflight passes once the store is mended', async () => {
+  const preflight = ownSpec(selectPreflightFields(buildSpec('none'))!);
+  const { outcome } = await withScratchDatabase((store) =>
+    withRunner({ inProcess: true }, (runner) =>
+      runner.record(preflight, { purpose: 'repeat', tally: new Tally(), report: false, store }),
+    ),
+  );
+  expect(outcome).toBe('pass');
 });
 
 it('an expected violation of the trial does not hide a crash in the preflight', async () => {
