@@ -4,6 +4,7 @@
  * since a kill does not lose the page cache, and is mounted anew after a power cut.
  */
 
+import { randomUUID } from 'node:crypto';
 import { realpath } from 'node:fs/promises';
 import { because } from '../../../history/reasons/reason.ts';
 import type { HostRequirement } from '../../capabilities.ts';
@@ -51,6 +52,8 @@ export class NodeMachine {
    */
   #serving: { readonly counts: DiskCounts; readonly sinceMs: number } | null = null;
   #mountPoint = '';
+  /** Each power cut begins a new boot. Until the first, the node has the host's. */
+  #bootId: string | undefined;
   #isOff = false;
   readonly #unsupported = new Set<string>();
   /** Faults overlap, so everything that touches the mount is serialized through this promise chain. */
@@ -86,7 +89,9 @@ export class NodeMachine {
     return {
       ...program,
       ...(log !== undefined && { connectionWatch: { node: this.#supervisor.location.id, log } }),
-      ...(this.#usesMount && { syncWatch: { directory: this.#mountPoint, needsSetuid, onUnavailable } }),
+      ...(this.#usesMount && {
+        syncWatch: { directory: this.#mountPoint, bootId: this.#bootId, needsSetuid, onUnavailable },
+      }),
       environment: { ...program.environment, ...this.#clock?.environment(program.environment) },
       listDiskExcuses: () => (this.#disk?.hasFailed ? ['broken-mount'] : listExcuses()),
       isDiskFailing: () => this.#faultHistory.isInjectingErrors,
@@ -152,7 +157,11 @@ export class NodeMachine {
     const fileWrittenOutside =
       serving &&
       findFileWrittenOutside(this.#supervisor.allPids(), this.#mountPoint, serving.sinceMs, this.#connectionLog);
-    const { killed, reply } = (await this.#enqueue(() => this.#kill({ order: 'cut', tearSeed }))) ?? {};
+    const cut = () => {
+      this.#bootId = randomUUID();
+      return this.#kill({ order: 'cut', tearSeed });
+    };
+    const { killed, reply } = (await this.#enqueue(cut)) ?? {};
     if (this.#mayMissSyncs && reply?.loss && reply.loss.files.length + reply.loss.directoryChanges > 0)
       this.#testbed.observer.failure(because('syncs-unseen', { node: this.#supervisor.location.id }), {
         spoilsHistory: true,

@@ -1,6 +1,7 @@
-# The part of reaper.pl that watches a node's system calls, for either or both of two purposes:
+# The part of reaper.pl that watches a node's system calls, for any of three purposes:
 # * It logs where the node connects to, and on which sockets it listens (network/bytes/connection-log.ts).
 # * It passes sync and syncfs on to the node's mounted disk, because Linux does not send them to a FUSE server.
+# * It gives the node a new boot id after a power cut, because a store may trust unsynced files until the next boot.
 #
 # A seccomp filter holds a thread in each such system call until this process has read the arguments, and the call then
 # goes on unchanged (seccomp_unotify(2)). All descendants inherit the filter, and unlike LD_PRELOAD it also applies to
@@ -9,10 +10,12 @@
 # A signal interrupts a held call, even one that Linux itself never interrupts, such as a connect that does not block.
 # The kernel then withdraws the notification. It numbers them in order, so a missing number shows that this happened.
 
-my ($NODE, $LOG_PATH, $DISK, $SYNC_IOCTL) = @ENV{qw(WATCH_NODE WATCH_LOG WATCH_DISK WATCH_SYNC_IOCTL)};
+my ($NODE, $LOG_PATH) = @ENV{qw(WATCH_NODE WATCH_LOG)};
+my ($DISK, $SYNC_IOCTL, $BOOT_ID) = @ENV{qw(WATCH_DISK WATCH_SYNC_IOCTL WATCH_BOOT_ID)};
 my %CALL = map { /^\d+$/ ? $_ + 0 : $_ } split / /, $ENV{WATCH_CALLS};
 my ($AF_INET, $AF_INET6, $SIGCHLD, $WNOHANG, $EPERM, $EACCES, $AT_FDCWD) = (2, 10, 17, 1, 1, 13, -100);
-my ($NOTIF_RECV, $NOTIF_SEND, $NOTIF_SET_FLAGS) = (0xc0502100, 0xc0182101, 0x40082104);
+my ($O_ACCMODE, $O_CLOEXEC) = (3, 0x80000);
+my ($NOTIF_RECV, $NOTIF_SEND, $NOTIF_ADDFD, $NOTIF_SET_FLAGS) = (0xc0502100, 0xc0182101, 0x40182103, 0x40082104);
 my ($EPOCH_BYTES, $MMSGHDR_BYTES, $MESSAGES_MAX, $PATH_MAX) = (16, 64, 1024, 4096);
 
 my ($log, $notifications, $child_signals, $last_id, $has_interrupted, $is_restricted);
@@ -25,18 +28,27 @@ sub write_log { syswrite $log, "$NODE @_\n" if $log }
 
 # Returns a descriptor for the notifications, or -1.
 sub install_filter {
-  my ($LOAD, $JUMP_IF_EQUAL, $RETURN, $ALLOW, $NOTIFY) = (0x20, 0x15, 0x06, 0x7fff0000, 0x7fc00000);
-  my @held = @CALL{qw(sync syncfs)};
-  push @held, @CALL{qw(connect bind listen sendmsg sendmmsg)} if $log;
-  push @held, @CALL{qw(execve execveat)} if $is_restricted;
+  my ($LOAD, $JUMP_IF_EQUAL, $JUMP_IF_ANY_BIT, $RETURN) = (0x20, 0x15, 0x45, 0x06);
   # An instruction is a code, how many to skip if true and if false, and a value. Offsets are those of seccomp_data.
-  my @program = (
-    [$LOAD, 0, 0, 4], [$JUMP_IF_EQUAL, 0, @held + 4, $CALL{architecture}],
-    [$LOAD, 0, 0, 0], map({ [$JUMP_IF_EQUAL, @held + 3 - $_, 0, $held[$_]] } 0 .. $#held),
-    # sendto is held only if its sixth argument, the length of an address, is not 0.
-    [$JUMP_IF_EQUAL, 0, 2, $CALL{sendto}], [$LOAD, 0, 0, 56], [$JUMP_IF_EQUAL, 0, $log ? 1 : 0, 0],
-    [$RETURN, 0, 0, $ALLOW], [$RETURN, 0, 0, $NOTIFY],
-  );
+  my ($allow, $hold) = ([$RETURN, 0, 0, 0x7fff0000], [$RETURN, 0, 0, 0x7fc00000]);
+  my $for_call = sub { my $name = shift; ([$JUMP_IF_EQUAL, 0, scalar @_, $CALL{$name}], @_) };
+  my $if_bits = sub {
+    my ($argument, $bits, @then_and_else) = @_;
+    ([$LOAD, 0, 0, 16 + 8 * $argument], [$JUMP_IF_ANY_BIT, 0, 1, $bits], @then_and_else);
+  };
+  my @held = qw(sync syncfs);
+  push @held, qw(connect bind listen sendmsg sendmmsg) if $log;
+  push @held, qw(execve execveat) if $is_restricted;
+  my @program = ([$LOAD, 0, 0, 4], [$JUMP_IF_EQUAL, 1, 0, $CALL{architecture}], $allow, [$LOAD, 0, 0, 0]);
+  push @program, map { $for_call->($_, $hold) } @held;
+  # sendto is held only if its sixth argument, the length of an address, is not 0.
+  push @program, $for_call->('sendto', $if_bits->(5, 0xffffffff, $hold, $allow)) if $log;
+  if ($BOOT_ID) {
+    my $unheld_flags = $O_ACCMODE | $CALL{O_DIRECTORY} | $UNHELD_OPEN;
+    push @program, $for_call->('open', $if_bits->(1, $unheld_flags, $allow, $hold));
+    push @program, $for_call->('openat', $if_bits->(2, $unheld_flags, $allow, $hold));
+  }
+  push @program, $allow;
   my $instructions = join '', map { pack 'SCCL', @$_ } @program;
   my $filter = pack 'S x6 P', scalar @program, $instructions;
   my ($SET_MODE_FILTER, $SPEC_ALLOW, $NEW_LISTENER, $WAIT_KILLABLE_RECV) = (1, 4, 8, 32);
@@ -103,7 +115,7 @@ sub find_listeners {
   my ($thread, $protocol, $host, $port) = @_;
   my @inodes;
   for my $name (length $host == 4 ? ($protocol, "${protocol}6") : "${protocol}6") {
-    open my $table, '<', "/proc/$thread/net/$name" or next;
+    sysopen my $table, "/proc/$thread/net/$name", $UNHELD_OPEN or next;
     # Listening TCP sockets come first. Small reads keep the kernel from walking through all the others.
     my $rows = '';
     ROWS: while (sysread $table, $rows, 150, length $rows) {
@@ -145,14 +157,22 @@ sub log_destination {
   $logged{$line} = write_log($line, @inodes) if @inodes || $connects_udp;
 }
 
+sub to_signed { unpack 'l', pack 'L', $_[0] }
+
+# Returns the name that a thread has passed to a call, and a path under which this process finds that file.
+sub read_path {
+  my ($thread, $directory, $name_pointer) = @_;
+  sysopen my $memory, "/proc/$thread/mem", $UNHELD_OPEN or return;
+  my $name = unpack 'Z*', read_at($memory, $name_pointer, $PATH_MAX);
+  # Without a name, the descriptor is that of the file itself.
+  my $base = $name =~ m{^/} ? 'root' : $directory == $AT_FDCWD ? 'cwd' : "fd/$directory";
+  return ($name, "/proc/$thread/$base" . ($name eq '' ? '' : "/$name"));
+}
+
 # Reports a program that would have gained privileges without the filter.
 sub inspect_program {
-  my ($thread, $directory, $path_pointer) = @_;
-  open my $memory, '<', "/proc/$thread/mem" or return;
-  my $name = unpack 'Z*', read_at($memory, $path_pointer, $PATH_MAX);
-  # Without a name, the descriptor is that of the program itself.
-  my $base = $name =~ m{^/} ? 'root' : $directory == $AT_FDCWD ? 'cwd' : "fd/$directory";
-  my ($path, $attribute) = ("/proc/$thread/$base" . ($name eq '' ? '' : "/$name"), 'security.capability');
+  my ($name, $path) = read_path(@_) or return;
+  my $attribute = 'security.capability';
   my ($user, $group) = (stat $path)[4, 5];
   return unless -f _;
   my $changes_id = -u _ && $user != $> || -g _ && $group != $) + 0;
@@ -164,14 +184,14 @@ sub inspect_call {
   my ($thread, $call, $descriptor, @arguments) = @_;
   return if $call == $CALL{sync} || $call == $CALL{syncfs};
   return inspect_program($thread, $AT_FDCWD, $descriptor) if $call == $CALL{execve};
-  return inspect_program($thread, unpack('l', pack 'L', $descriptor), $arguments[0]) if $call == $CALL{execveat};
+  return inspect_program($thread, to_signed($descriptor), $arguments[0]) if $call == $CALL{execveat};
   my $socket = "/proc/$thread/fd/" . ($descriptor & 0xffffffff);
   if ($call == $CALL{listen} || $call == $CALL{bind}) {
     return if protocol_of($socket) ne ($call == $CALL{listen} ? 'tcp' : 'udp');
     write_log('owns', $1) if readlink($socket) =~ /(\d+)/;
     return if $call == $CALL{listen};
   }
-  open my $memory, '<', "/proc/$thread/mem" or return log_if_denied();
+  sysopen my $memory, "/proc/$thread/mem", $UNHELD_OPEN or return log_if_denied();
   if ($call == $CALL{bind}) {
     my ($host, $port) = parse_address(read_at($memory, $arguments[0], 24)) or return;
     return write_log('binds-udp', $host =~ /[^\0]/ ? format_host($host) : '*', $port);
@@ -200,7 +220,7 @@ sub write_back_mapped_pages {
   for my $path (map { "$_[0]/$_" } grep { !/^\.\.?\z/ } readdir $directory) {
     lstat $path or next;
     if (-d _) { write_back_mapped_pages($path) }
-    elsif (-f _ && open my $file, '<', $path) { close $file }
+    elsif (-f _ && sysopen my $file, $path, $UNHELD_OPEN) { close $file }
   }
 }
 
@@ -214,9 +234,24 @@ sub sync_disk_and_respond {
   $SIG{TERM} = 'IGNORE';
   write_back_mapped_pages($DISK);
   my $root;
-  my $is_synced = open($root, '<', $DISK) && ioctl $root, $SYNC_IOCTL, 0;
+  my $is_synced = sysopen($root, $DISK, $UNHELD_OPEN) && ioctl $root, $SYNC_IOCTL, 0;
   send_response($id, $is_synced ? 0 : $! + 0);
   exit;
+}
+
+# If the thread opens the boot id, its call returns a file with the node's own. That needs Linux 5.14.
+sub respond_with_boot_id {
+  my ($id, $thread, $call, @arguments) = @_;
+  my ($directory, $name_pointer, $flags) = $call == $CALL{open} ? ($AT_FDCWD, @arguments) : @arguments;
+  my ($name, $path) = read_path($thread, to_signed($directory), $name_pointer) or return;
+  return unless $name =~ /\bboot_id\z/;
+  return if "@{[ (stat $path)[0, 1] ]}" ne "@{[ (stat '/proc/sys/kernel/random/boot_id')[0, 1] ]}";
+  open my $file, '+<&=', syscall($CALL{memfd_create}, $name, 0) or return;
+  syswrite $file, "$BOOT_ID\n";
+  sysseek $file, 0, 0;
+  my $ADDFD_FLAG_SEND = 2;
+  my $request = pack 'Q L4', $id, $ADDFD_FLAG_SEND, fileno $file, 0, $flags & $O_CLOEXEC;
+  return ioctl $notifications, $NOTIF_ADDFD, $request;
 }
 
 sub answer_notification {
@@ -225,10 +260,11 @@ sub answer_notification {
   my ($id, @call) = unpack 'Q L x4 l x12 Q6', $notification;
   $has_interrupted = 1 if defined $last_id && $id != $last_id + 1;
   $last_id = $id;
-  # Whatever happens here, the thread must go on.
-  eval { inspect_call(@call); 1 } or write_log('hidden');
   my (undef, $call, $descriptor) = @call;
-  my $is_sync = $call == $CALL{sync} || $call == $CALL{syncfs} && unpack('l', pack 'L', $descriptor) >= 0;
+  # Whatever happens here, the thread must go on.
+  if ($call == $CALL{open} || $call == $CALL{openat}) { return if eval { respond_with_boot_id($id, @call) } }
+  else { eval { inspect_call(@call); 1 } or write_log('hidden') }
+  my $is_sync = $call == $CALL{sync} || $call == $CALL{syncfs} && to_signed($descriptor) >= 0;
   return sync_disk_and_respond($id) if $DISK && $is_sync;
   send_response($id, 0) or $has_interrupted = 1;
 }

@@ -3,6 +3,9 @@
 
 my ($PRCTL, $SETSID) = map { $_ + 0 } @ARGV;
 my ($PR_SET_PDEATHSIG, $PR_SET_CHILD_SUBREAPER, $SIGHUP) = (1, 36, 1);
+# The filter of call-watch.pl applies to this process too, which would wait for itself if its own open were held.
+# So it opens every file with this flag (O_DSYNC), which means nothing for reading and which the filter lets pass.
+our $UNHELD_OPEN = 0x1000;
 
 sub list_in_environment {
   my ($prefix, @items) = @_;
@@ -15,7 +18,7 @@ sub kill_all {
   do {
     opendir my $processes, '/proc';
     for my $pid (grep { /^\d+$/ } readdir $processes) {
-      open my $stat, '<', "/proc/$pid/stat" or next;
+      sysopen my $stat, "/proc/$pid/stat", $UNHELD_OPEN or next;
       kill 'KILL', $pid if join('', <$stat>) =~ /.*\) \S (\d+)/s && $1 == $$;
     }
   } while (wait > 0);

@@ -6,7 +6,8 @@
  * Node.js cannot be a subreaper, so reaper.pl is: Perl needs neither root nor a compiler, and most Linux systems have
  * it. The program itself is not made the subreaper, because it would not wait for the orphans.
  *
- * The reaper can also log where the program connects to, and pass its sync and syncfs on to its disk (call-watch.pl).
+ * The reaper can also log where the program connects to, pass its sync and syncfs on to its disk, and give it a boot
+ * id (call-watch.pl).
  */
 
 import { spawnSync } from 'node:child_process';
@@ -35,6 +36,11 @@ const WATCH_NUMBERS = {
   execveat: [322, 281],
   getxattr: [191, 8],
   listen: [50, 201],
+  memfd_create: [319, 279],
+  O_DIRECTORY: [0o200000, 0o40000],
+  // arm64 has only openat.
+  open: [2, 0xffffffff],
+  openat: [257, 56],
   rt_sigprocmask: [14, 135],
   seccomp: [317, 277],
   sendmmsg: [307, 269],
@@ -56,6 +62,8 @@ interface ConnectionWatch {
 /** Asks that the program's sync and syncfs reach the disk that is mounted at `directory`. */
 interface SyncWatch {
   readonly directory: string;
+  /** What the program reads as the boot id, once that disk has lost power. */
+  readonly bootId: string | undefined;
   /** Forgoes the watch where it would keep setuid from working. */
   readonly needsSetuid: boolean;
   /** The program has started without the watch. */
@@ -139,6 +147,7 @@ function buildWatchEnv({ connectionWatch, syncWatch }: CallWatches): NodeJS.Proc
     WATCH_LOG: connectionWatch?.log,
     WATCH_DISK: syncWatch?.directory,
     WATCH_SYNC_IOCTL: String(SYNC_ALL_IOCTL),
+    WATCH_BOOT_ID: syncWatch?.bootId,
     WATCH_NEEDS_SETUID: syncWatch?.needsSetuid ? '1' : '',
     WATCH_CALLS: Object.entries(WATCH_NUMBERS)
       .map(([name, numbers]) => `${name} ${numbers[column]}`)

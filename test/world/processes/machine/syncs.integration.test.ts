@@ -10,7 +10,7 @@ import { lacks } from '../../../needs.ts';
 const SERVER = `
 import ctypes, mmap, os, socketserver, sys
 libc = ctypes.CDLL(None, use_errno=True)
-os.mkdir('folder')
+os.makedirs('folder', exist_ok=True)
 file = os.open('folder/file', os.O_RDWR | os.O_CREAT)
 os.write(file, b'old')
 os.fsync(file)
@@ -20,6 +20,7 @@ class Handler(socketserver.StreamRequestHandler):
         if line := self.rfile.readline():
             code = line.split()[1][1:].decode()
             self.wfile.write(b'HTTP/1.0 200 OK\\r\\n\\r\\n%a' % eval(bytes.fromhex(code)))
+socketserver.TCPServer.allow_reuse_address = True
 socketserver.ThreadingTCPServer(('127.0.0.1', int(sys.argv[1])), Handler).serve_forever()`;
 const WRITE = "os.pwrite(file, b'new', 0)";
 
@@ -44,6 +45,7 @@ async function startNode(plan: Partial<MachinePlan> = {}, hasReaper = true) {
   onTestFinished(() => world.stop());
   const { port, directory } = world.place('n1');
   return {
+    world,
     failures,
     run: async (code: string) => (await fetch(`http://127.0.0.1:${port}/${Buffer.from(code).toString('hex')}`)).text(),
     setFault: (fault: FileSystemFault) => new Promise((done) => world.fileSystems.setFault('n1', fault, done)),
@@ -81,5 +83,26 @@ describe.skipIf(lacks('mount', 'perl'))("a node's mounted disk", () => {
     const { run, cutAndRead, failures } = await startNode(plan, false);
     await run(WRITE);
     expect({ left: await cutAndRead(), failures }).toEqual({ left: 'old', failures: expected });
+  });
+});
+
+describe.skipIf(lacks('mount', 'perl'))("a node's boot id", () => {
+  const FOLDER = '/proc/sys/kernel/random';
+
+  it('changes with each power cut, and not with a kill', async () => {
+    const { world, run, failures } = await startNode();
+    const read = () => run(`open('${FOLDER}/boot_id').read()`);
+    const ids = [await read()];
+    for (const fault of ['cut', 'kill', 'cut']) {
+      await new Promise((done) =>
+        fault === 'cut' ? world.power.cut('n1', null, done) : world.crashes.kill('n1', done),
+      );
+      await new Promise((done) => world.crashes.restart('n1', done));
+      ids.push(await read());
+    }
+    expect({ boots: ids.map((id) => ids.indexOf(id)), failures }).toEqual({ boots: [0, 1, 1, 3], failures: [] });
+    expect(ids[3]).toMatch(/^'[\da-f-]{36}\\n'$/);
+    expect(await run(`os.popen('cd ${FOLDER}; cat boot_id').read()`)).toBe(ids[3]);
+    expect(await run("[open('boot_id', 'w').write('own'), open('boot_id').read()]")).toBe("[3, 'own']");
   });
 });
