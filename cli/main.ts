@@ -27,6 +27,20 @@ run), 64 wrong usage, 130 interrupted. Results go to standard output, progress t
 
 The manual begins at docs/README.md, in the clone or in node_modules/ordeal.`;
 
+/** Nightly runs and the service keep the list of failures up to date by themselves. */
+const STORES_TRIALS = [
+  'run',
+  'hunt',
+  'maelstrom',
+  'compare',
+  'isolation',
+  'repro',
+  'shrink',
+  'corpus',
+  'import',
+  'report',
+];
+
 /** `git bisect run` would take a lower code for a bad commit. */
 const EXIT_STOPS_BISECT = 128;
 
@@ -72,6 +86,9 @@ export async function buildProgram(
       redirectDefaultResults(command);
       const { store } = command.opts<{ store?: string }>();
       if (store !== undefined) setMountRoot(store);
+    })
+    .hook('postAction', async (_, command) => {
+      if (STORES_TRIALS.includes(argv[0] ?? '')) (await import('./list-failures.ts')).listFailures(command.opts());
     });
   for (const { group, summary, load } of selectSubcommands(argv)) {
     const command = await (await load())(setExitCode, argv);

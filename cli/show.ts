@@ -6,6 +6,7 @@ import { formatExactJson } from '../history/formats/writers/json-number.ts';
 import { describeHistoryChange } from '../history/store/changed-history.ts';
 import { openResultsDatabase, type ResultsDatabase } from '../history/store/results-database.ts';
 import { originalOf, type TrialRow } from '../history/store/stored-trial.ts';
+import { failureTitle } from '../reports/nightly/failure-text.ts';
 import { appendTestedSystem, describeTrialSystem, formatSystemLabel } from '../reports/tested-system.ts';
 import { formatDuration } from '../reports/times.ts';
 import { faultNameOf } from '../reports/trial/faults/describe.ts';
@@ -14,6 +15,8 @@ import { describeTrialVerdict } from '../reports/trial/sentence/verdict.ts';
 import type { TrialData } from '../reports/trial/trial-data.ts';
 import { escapeToOneLine } from '../runtime/escape-invisible.ts';
 import { ordealCommand } from '../runtime/shell-quoting.ts';
+import { FailureList, formatUtcDate, stateOf } from '../series/failure/list.ts';
+import { formatNextStep } from '../trial/next-step.ts';
 import { buildShrinkLinks, countStoredScript } from '../trial/shrunk.ts';
 import { parseIntegerFlag } from '../trial/spec/flag-values.ts';
 import type { CompleteSpec } from '../trial/spec/schema.ts';
@@ -32,7 +35,7 @@ interface ShowFlags {
 
 export function createShowCommand(setExitCode: (exitCode: number) => void): Command {
   return new Command('show')
-    .description('list the trials in the results folder, newest first, or print one of them')
+    .description('list the trials in the results folder, newest first, and its open failures; or print one trial')
     .argument('[trial]', 'name of a trial, a unique part of it, or "latest"')
     .option('--store <dir>', 'the results folder', DEFAULT_RESULTS_FOLDER)
     .option('--limit <n>', 'how many trials to list', parseIntegerFlag, 30)
@@ -49,8 +52,19 @@ export function createShowCommand(setExitCode: (exitCode: number) => void): Comm
 function printTrialList(database: ResultsDatabase, flags: ShowFlags): void {
   const trials = database.listTrials(flags.limit);
   if (flags.json) for (const trial of trials) printJson({ ...trial, anomaly: listedTitle(database, trial) });
-  else print(formatTrialRows(database, trials));
+  else print(formatTrialRows(database, trials) + formatOpenFailures(database, flags));
   if (trials.length === 0) printStderr('no trials yet: `ordeal run` makes one\n');
+}
+
+function formatOpenFailures(database: ResultsDatabase, { store }: ShowFlags): string {
+  const lines = new FailureList(database).list().flatMap((listed) => {
+    const state = stateOf(listed);
+    if (state !== 'open' && state !== 'expected') return [];
+    const { id, fingerprint, firstSeenAt } = listed;
+    const again = formatNextStep('found', id, ...buildStoreArgs(store));
+    return `${state.padEnd(10)} ${escapeToOneLine(failureTitle(fingerprint))}, since ${formatUtcDate(firstSeenAt)}: ${again}\n`;
+  });
+  return lines.length === 0 ? '' : `\n${lines.join('')}`;
 }
 
 /** A shrunk trial has no row of its own if its original is listed. */

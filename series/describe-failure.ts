@@ -8,7 +8,7 @@ import { summarizeVerdict } from '../reports/trial/sentence/short-verdict.ts';
 import type { TrialData } from '../reports/trial/trial-data.ts';
 import { describeShrunkAnomaly } from '../trial/shrunk.ts';
 import { loadTrialData } from '../trial/trial-report.ts';
-import type { TrialSummary } from './summary.ts';
+import type { TrialEvent, TrialSummary } from './summary.ts';
 
 /** Returns "Stale read: …" for a violation, and otherwise why there is no verdict. */
 export const describeFailure = ({ title, summary }: Pick<TrialSummary, 'title' | 'summary'>): string =>
@@ -46,4 +46,11 @@ export function describeShrunkTrial(database: ResultsDatabase, id: string): Shru
     shapeNote: describeShapes(data.verdict, diagnose(data).primary).join(' '),
     change: describeShrunkAnomaly(database, id) ?? (data.verdict.anomalies[0]?.facts.lacksGdb ? NO_GDB : null),
   };
+}
+
+/** Says why a simulated trial that has ended runs again. Null for other events. */
+export function describeRerun(event: TrialEvent): string | null {
+  if ('environmentRerun' in event)
+    return `finding the environment variables that it needs (rerun ${event.environmentRerun})`;
+  return 'readsStacks' in event ? 'reading its stacks and writing its report' : null;
 }

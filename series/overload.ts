@@ -111,4 +111,13 @@ export function resolveRerun(
 }
 
 const markUnknown = (trial: TrialSummary, why: string, database: ResultsDatabase | undefined): TrialSummary =>
-  reviseTrial(trial, { withdrawal: because('machine-overloaded', { why: `${why}: ${trial.summary}` }) }, database);
+  reviseTrial(
+    trial,
+    {
+      withdrawal: because('machine-overloaded', {
+        why: `${why}: ${trial.summary}`,
+        name: trial.doubt === 'crashed' ? 'crash' : '',
+      }),
+    },
+    database,
+  );

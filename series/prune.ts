@@ -4,12 +4,11 @@
  */
 
 import { isRecord } from '../history/operation.ts';
-import { openNightlyRunLog } from '../history/store/nightly-run-log.ts';
 import type { ResultsDatabase } from '../history/store/results-database.ts';
 import type { TrialOutcome } from '../history/trial-records.ts';
-import { buildFailureHistories, rankExamples } from '../reports/nightly/failure-history.ts';
 import { listedTitle } from '../trial/trial-report.ts';
-import { fingerprintOfTrial } from './identity/fingerprint.ts';
+import { FailureList, stateOf } from './failure/list.ts';
+import { fingerprintOfTrial } from './failure/stored.ts';
 
 export interface PruneRule {
   /** Counted from a trial's start. */
@@ -48,7 +47,7 @@ export function planPrune(
   const failed = all.filter(({ outcome }) => outcome !== null && outcome !== 'pass').map(({ id }) => id);
   const mayLoseExamples = !lastExamples && failed.some((id) => deletable.has(id));
   const examples = new Map(
-    mayLoseExamples ? [...findLastExamples(database, failed, deletable), ...findReplayedTrials(database, failed)] : [],
+    mayLoseExamples ? [...findLastExamples(database, failed, deletable), ...findReplayedTrials(database)] : [],
   );
   const plan = { deleted: [] as OldTrial[], kept: [] as PrunePlan['kept'][number][] };
   for (const { id: trial, outcome } of old) {
@@ -60,16 +59,13 @@ export function planPrune(
   return plan;
 }
 
-/** Maps the trial that nightly runs replay for each open violation to its title. They never replay another's trial. */
-function findReplayedTrials({ directory }: ResultsDatabase, failed: readonly string[]): [string, string][] {
-  using runLog = openNightlyRunLog(directory, 'read');
-  const stored = new Set(failed);
-  return buildFailureHistories(runLog.list()).flatMap(({ fingerprint, occurrences, isGone }): [string, string][] => {
-    const examples = occurrences.toReversed().flatMap(({ items }) => rankExamples(items));
-    const trial = examples.find((item) => stored.has(item.trial ?? ''))?.trial;
-    return trial && !isGone && fingerprint.outcome === 'violation' ? [[trial, fingerprint.title]] : [];
-  });
-}
+/** Maps the trial that nightly runs replay for each open failure to its title. */
+const findReplayedTrials = (database: ResultsDatabase): [string, string][] =>
+  new FailureList(database)
+    .list()
+    .flatMap((listed) =>
+      listed.trial && ['open', 'expected'].includes(stateOf(listed)) ? [[listed.trial, listed.fingerprint.title]] : [],
+    );
 
 /**
  * Finds the failures that would lose all their trials. Maps the id of each one's newest trial to its title. Pass

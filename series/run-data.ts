@@ -4,6 +4,8 @@ import type { Verdict } from '../checker/verdict.ts';
 import type { Operation } from '../history/operation.ts';
 import type { FaultRecord, NodeEvent } from '../history/trial-records.ts';
 import { type TrialData, trialOfHistory } from '../reports/trial/trial-data.ts';
+import { systemOf } from '../trial/spec/definitions.ts';
+import { isFileName } from '../trial/spec/file-name.ts';
 import type { CompleteSpec } from '../trial/spec/schema.ts';
 import { nodesOf } from '../trial/spec/spec.ts';
 import { storeKeyOf } from '../trial/spec/store-key.ts';
@@ -21,6 +23,7 @@ export interface RunRecord {
 export function buildRunData(spec: CompleteSpec, { verdict, faults, virtualNs, io, recording }: RunRecord): TrialData {
   const provenance = {
     storeKey: storeKeyOf(spec),
+    ...(isFileName(spec.system) && { systemName: systemOf(spec).name }),
     ...(trialTraits(spec).simulatesServers && { simulated: 'servers' }),
   };
   const data = trialOfHistory('', [...recording.operations], verdict, provenance, []);

@@ -84,15 +84,18 @@ const MAY_IMPORT: readonly (readonly [layer: string, may: readonly string[]])[] 
  * and from lower ones.
  */
 const SERIES_LAYERS: readonly (readonly [name: string, parts: readonly string[]])[] = [
-  ['records', ['identity/', 'observed/', 'stacks/', 'debug/', 'run-data.ts', 'schedules.ts', 'night-result.ts']],
+  [
+    'records',
+    ['identity/', 'observed/', 'stacks/', 'debug/', 'run-data.ts', 'schedules.ts', 'night-result.ts', 'hash.ts'],
+  ],
   ['summary', ['summary.ts', 'describe-failure.ts', 'fatal-end.ts']],
   ['tally', ['tally.ts', 'purposes.ts', 'evidence.ts', 'set-aside.ts', 'coverage-gaps.ts', 'series.ts']],
   ['executors', ['executors/', 'profile/', 'held-files.ts', 'import-bundle.ts', 'machine-load.ts']],
   ['runner', ['runner.ts', 'confirm/', 'overload.ts', 'retry-vacuous.ts', 'slow-trials.ts']],
   ['hunt', ['hunt/', 'compare/']],
-  ['repro', ['repro/', 'queue/']],
+  ['repro', ['repro/', 'queue/', 'failure/']],
   ['shrink', ['shrink/', 'corpus/']],
-  ['finds', ['finds/']],
+  ['investigation', ['investigation/']],
   ['nightly', ['nightly/']],
   ['commands', ['project-worker.ts', 'resolve-input.ts', 'prune.ts']],
 ];

@@ -71,7 +71,7 @@ export function parseSpecForJudging(trial: TrialRow & WithDefinitions): Complete
 }
 
 /** The complete spec of a recorded trial. Throws InputError if it is missing or this version cannot run it. */
-export function parseStoredSpec(trial: TrialRow & WithDefinitions): CompleteSpec {
+export function parseStoredSpec(trial: Pick<TrialRow, 'id' | 'spec' | 'workload'> & WithDefinitions): CompleteSpec {
   if (trial.spec === null || historySourceOf(trial) !== null)
     throw new InputError(`trial ${trial.id} is a history without a spec: it can be judged, not run again`);
   try {

@@ -1,16 +1,37 @@
 /** Keeps the finds of `ordeal hunt`: it shows the keeper's progress, and shrinks each group's example at the end. */
 
 import type { ResultsDatabase } from '../../history/store/results-database.ts';
-import { FindKeeper, type KeeperOptions } from '../../series/finds/keeper.ts';
-import { canBeKept, type KeptFind, shrinkFind, specOf, storeFind } from '../../series/finds/kept-find.ts';
+import { describeTrialVerdict } from '../../reports/trial/sentence/verdict.ts';
+import { describeStoredResult } from '../../series/describe-failure.ts';
+import { createCommandSource } from '../../series/failure/source.ts';
 import { slowPlanOf } from '../../series/hunt/hunt.ts';
-import { type HuntParts, huntPartOf } from '../../series/hunt/worlds.ts';
+import type { HuntParts } from '../../series/hunt/worlds.ts';
+import { huntPartOf } from '../../series/hunt/worlds.ts';
+import type { KeptTrial } from '../../series/import-bundle.ts';
+import type { Find, StageName } from '../../series/investigation/investigate.ts';
+import { investigate, OVERTIME_MS } from '../../series/investigation/investigate.ts';
+import type { KeeperOptions } from '../../series/investigation/keeper.ts';
+import { FindKeeper, listUndecidedCrashes } from '../../series/investigation/keeper.ts';
+import { canBeRecorded } from '../../series/investigation/stages/record.ts';
 import { compareCountedFirst, formatTrialName, isCounted } from '../../series/purposes.ts';
 import type { TrialSummary } from '../../series/summary.ts';
+import { loadTrialData } from '../../trial/trial-report.ts';
 import { printStderr } from '../output/print.ts';
-import { createStatusLine, describeRerun } from '../output/progress.ts';
+import { createStatusLine } from '../output/progress.ts';
 import type { HuntResult } from './output.ts';
 import type { HuntCommandContext } from './progress.ts';
+
+/** A find with its trial, and what the terminal says about that. */
+export interface KeptFind extends Find {
+  readonly run: TrialSummary;
+  readonly trial: KeptTrial;
+  /** The verdict in its long form. */
+  readonly sentence: string;
+  /** Its name and one sentence. The record may tell more than the summary of the seed, such as a source line. */
+  readonly shortSentence: string;
+  /** The same without the needed faults. */
+  readonly bareSentence: string;
+}
 
 const SHRINK_BUDGET_MS = { quick: 30_000, slow: 60_000 };
 /** `--bug all` gets less time per failure, because it has about fifty to shrink. */
@@ -22,78 +43,102 @@ export class CommandFinds {
   readonly #context: HuntCommandContext;
   readonly #options: KeeperOptions;
   readonly #line: ReturnType<typeof createStatusLine>;
+  #current: TrialSummary | undefined;
 
   constructor(parts: HuntParts, store: ResultsDatabase, context: HuntCommandContext) {
+    const { flags, tally } = context;
     this.#context = context;
-    this.#line = createStatusLine(process.stderr, context.flags);
+    this.#line = createStatusLine(process.stderr, flags);
     this.#options = {
       ...context,
-      cutoff: AbortSignal.any([context.signal, context.cutoff]),
       parts,
       store,
-      isResumed: () => context.senders.some((sender) => sender.isResumed),
-      onRecording: (find, event) =>
-        this.#showActivity(find, 'began' in event ? 'running it again to record it' : describeRerun(event)),
-      onExperimenting: (find) => this.#showActivity(find, 'trying which faults it needs'),
+      source: createCommandSource(store.directory, flags.config, parts.main.target),
+      endsAt: performance.now() - tally.effort.wallMs + (flags.budget ?? Infinity) + OVERTIME_MS,
+      world: parts.onProcesses === undefined ? parts.main.world : undefined,
+      onBegan: (run) => {
+        this.#current = run;
+      },
+      onProgress: (stage, text) => this.#showActivity(stage, text),
       onGrouped: async () => this.#line.clear(),
     };
     this.keeper = new FindKeeper(this.#options);
   }
 
-  /** Without a violation, this stores one trial that was broken or undecided. */
-  async finish(): Promise<Pick<HuntResult, 'groups' | 'kept'> & { readonly errors: readonly Error[] }> {
+  /** Without a violation, this stores one trial that was broken or undecided. Crashes are kept in any case. */
+  async finish(): Promise<Pick<HuntResult, 'groups' | 'kept' | 'unrecorded'> & { readonly errors: readonly Error[] }> {
     const { keeper } = this;
     const errors: Error[] = [];
-    const noteError = (error: Error): void => void errors.push(error);
-    await keeper.catchUp().catch(noteError);
-    const kept = keeper.kept.toSorted((a, b) => compareCountedFirst(a.find, b.find));
-    const { finds, brokenOrUnknown } = this.#context.tally;
-    const problem = brokenOrUnknown.toSorted(compareCountedFirst).find(canBeKept);
-    if (finds.size === 0 && problem) await storeFind(problem, this.#options).then((one) => kept.push(one), noteError);
-    for (const example of this.#listShrinkable(kept))
-      await this.#shrink(example).then((shrunk) => kept.splice(kept.indexOf(example), 1, shrunk), noteError);
+    await keeper.catchUp().catch((error: Error) => errors.push(error));
+    const finds = keeper.kept.toSorted((a, b) => compareCountedFirst(a.run as TrialSummary, b.run as TrialSummary));
+    const shrinkable = this.#listShrinkable(finds);
+    const { tally } = this.#context;
+    const problem =
+      tally.finds.size === 0 ? tally.brokenOrUnknown.toSorted(compareCountedFirst).find(canBeRecorded) : undefined;
+    for (const run of new Set([problem ?? [], listUndecidedCrashes(tally)].flat())) {
+      const find = await keeper.keepProblem(run);
+      finds.push(find);
+      errors.push(...find.errors);
+    }
+    for (const [index, example] of shrinkable.entries()) {
+      const shrunk = await this.#shrink(example, shrinkable.length - index);
+      finds[finds.indexOf(example)] = shrunk;
+      errors.push(...shrunk.errors);
+    }
     this.#line.clear();
-    return { groups: keeper.groups, kept, errors: [...keeper.errors, ...errors] };
+    return {
+      groups: keeper.groups,
+      kept: finds.flatMap((find) => this.#describe(find)),
+      unrecorded: finds.filter(({ trial }) => trial === null),
+      errors: [...keeper.errors, ...errors],
+    };
   }
 
-  #listShrinkable(kept: readonly KeptFind[]): KeptFind[] {
+  #describe(find: Find): KeptFind[] {
+    const { run, trial } = find;
+    if (run === undefined || trial === null) return [];
+    const data = loadTrialData(this.#options.store, trial.id);
+    const sentences = { shortSentence: describeStoredResult(data), bareSentence: describeStoredResult(data, true) };
+    return [{ ...find, ...sentences, run, trial, sentence: describeTrialVerdict(data) }];
+  }
+
+  #listShrinkable(finds: readonly Find[]): Find[] {
     if (!this.#context.flags.shrink) return [];
-    const examples = kept.filter((one) => this.keeper.groups.some(({ example }) => example === one));
-    const ofSeeds = examples.filter(({ find }) => isCounted(find));
+    const examples = finds.filter((one) => this.keeper.groups.some(({ example }) => example === one));
+    const ofSeeds = examples.filter(({ run }) => run && isCounted(run));
     return (ofSeeds.length > 0 ? ofSeeds : examples).slice(0, this.#huntsAllBugs ? 1 : SHRUNK_MAX);
   }
 
-  async #shrink(kept: KeptFind): Promise<KeptFind> {
-    const { find } = kept;
-    const { parts, signal } = this.#options;
-    if (signal.aborted) return kept;
-    const isSlow = this.#isSlow(find);
-    const shrinkMs = this.#huntsAllBugs
-      ? SHRINK_BUDGET_ALL_MS
-      : isSlow
-        ? SHRINK_BUDGET_MS.slow
-        : SHRINK_BUDGET_MS.quick;
-    const notice = `${formatTrialName(find)} failed; shrinking for up to ${shrinkMs / 1000} s (Ctrl-C keeps what was found)`;
+  /** The time that is left is shared by `sharers` failures. */
+  async #shrink(find: Find, sharers: number): Promise<Find> {
+    const run = find.run as TrialSummary;
+    const { signal, endsAt } = this.#options;
+    const isSlow = this.#isSlow(run);
+    const usualMs = this.#huntsAllBugs ? SHRINK_BUDGET_ALL_MS : isSlow ? SHRINK_BUDGET_MS.slow : SHRINK_BUDGET_MS.quick;
+    const ms = Math.min(usualMs, (endsAt - performance.now()) / sharers);
+    if (signal.aborted || ms <= 0) return find;
+    const notice = `${formatTrialName(run)} failed; shrinking for up to ${Math.ceil(ms / 1000)} s (Ctrl-C keeps what was found)`;
     this.#line.clear();
     if (isSlow && !this.#context.flags.quiet) printStderr(`${notice}\n`);
     this.#line.show(() => 'shrinking');
-    const onProgress = (text: string): void => this.#line.show(() => `shrinking: ${text}`);
-    const { definitions } = parts.main.target;
-    return shrinkFind(kept, specOf(find, parts), { ...this.#options, definitions, shrinkMs, onProgress });
+    return investigate(find, ['shrink'], { ...this.#options, shrinkMs: usualMs, endsAt: performance.now() + ms });
   }
 
-  #showActivity(find: TrialSummary, activity: string | null): void {
-    if (activity === null) return;
-    const text = `${formatTrialName(find)} failed; ${activity}`;
-    // A log gets each step only if steps take seconds.
-    this.#line.show(() => text, this.#isSlow(find) ? text : undefined);
+  #showActivity(stage: StageName, activity: string): void {
+    const run = this.#current as TrialSummary;
+    if (stage === 'shrink') this.#line.show(() => `shrinking: ${activity}`);
+    else {
+      const text = `${formatTrialName(run)} failed; ${activity}`;
+      // A log gets each step only if steps take seconds.
+      this.#line.show(() => text, this.#isSlow(run) ? text : undefined);
+    }
   }
 
   get #huntsAllBugs(): boolean {
     return this.#context.flags.bug?.join() === 'all';
   }
 
-  #isSlow(find: TrialSummary): boolean {
-    return slowPlanOf(huntPartOf(this.#options.parts, find)) !== null;
+  #isSlow(run: TrialSummary): boolean {
+    return slowPlanOf(huntPartOf(this.#options.parts, run)) !== null;
   }
 }

@@ -14,8 +14,6 @@ import { NO_SHAPES_ADVICE } from '../../reports/trial/sentence/shapes.ts';
 import { escapeToOneLine } from '../../runtime/escape-invisible.ts';
 import { pluralize, truncate } from '../../runtime/text.ts';
 import { describeFailure } from '../../series/describe-failure.ts';
-import type { FindGroup } from '../../series/finds/groups.ts';
-import { type KeptFind, NOT_REPRODUCED_MESSAGE, type ShrunkFind } from '../../series/finds/kept-find.ts';
 import { metUnstatedLimit } from '../../series/hunt/first-shapes.ts';
 import { listHuntGaps } from '../../series/hunt/gaps.ts';
 import { formatSeedRerun, type Hunt, listPlannedWorkloads, slowPlanOf } from '../../series/hunt/hunt.ts';
@@ -36,6 +34,10 @@ import {
   huntPartOf,
   NO_FAULT_MESSAGE,
 } from '../../series/hunt/worlds.ts';
+import type { FindGroup } from '../../series/investigation/groups.ts';
+import type { Find } from '../../series/investigation/investigate.ts';
+import { NOT_REPRODUCED_MESSAGE } from '../../series/investigation/stages/record.ts';
+import type { ShrunkFind } from '../../series/investigation/stages/shrink.ts';
 import { compareCountedFirst, formatTrialName, isCounted, publicNameOf, purposeOf } from '../../series/purposes.ts';
 import type { TrialSummary } from '../../series/summary.ts';
 import type { Effort } from '../../series/tally.ts';
@@ -49,6 +51,7 @@ import { describeReduction, describeSizeBriefly, linkToTrial, listShrunkSteps } 
 import { formatResult, labelRows, type Result, type Row } from '../output/result.ts';
 import { validityOf } from '../run/output.ts';
 import { explainHuntGaps, listPairRows, listScenarioRows, listVacuousCauses } from './coverage.ts';
+import type { KeptFind } from './finds.ts';
 
 export interface HuntFlags extends ProjectFlags, OutputFlags {
   readonly queue?: string;
@@ -82,6 +85,8 @@ export interface HuntResult extends HuntParts {
   readonly groups: readonly FindGroup[];
   /** The trials that were stored with a report. */
   readonly kept: readonly KeptFind[];
+  /** The failures that are in the list without a trial. */
+  readonly unrecorded: readonly Find[];
   /** Null if the seeds are used up. */
   readonly next: NextHunt | null;
 }
@@ -227,12 +232,12 @@ function listFinds(result: HuntResult, flags: HuntFlags): Result[] {
   ];
 }
 
-const exampleOf = ({ example, finds }: FindGroup): TrialSummary => example?.find ?? (finds[0] as TrialSummary);
+const exampleOf = ({ example, finds }: FindGroup): TrialSummary => example?.run ?? (finds[0] as TrialSummary);
 
 const sortGroups = ({ groups }: HuntResult): FindGroup[] =>
   groups.toSorted((a, b) => compareCountedFirst(exampleOf(a), exampleOf(b)));
 
-const findStored = (find: TrialSummary, { kept }: HuntResult) => kept.find((stored) => stored.find === find);
+const findStored = (find: TrialSummary, { kept }: HuntResult) => kept.find((stored) => stored.run === find);
 
 function describeGroup(group: FindGroup, result: HuntResult, flags: HuntFlags): Result {
   const find = exampleOf(group);
@@ -241,7 +246,7 @@ function describeGroup(group: FindGroup, result: HuntResult, flags: HuntFlags): 
     return {
       headline: `${formatTrialName(find)}: ${group.besideSentence}`,
       notes: [count, ['note', 'it occurred beside another failure, with which the report opens']],
-      report: group.example && linkToTrial(group.example.trial, flags.store).report,
+      report: group.example?.trial && linkToTrial(group.example.trial, flags.store).report,
     };
   const needs: Row = ['needs', flags.keepGoing && describeNeededFaults(findStored(find, result))];
   const { notes = [], ...described } = describeFind(find, result, flags);
@@ -250,7 +255,7 @@ function describeGroup(group: FindGroup, result: HuntResult, flags: HuntFlags): 
 
 function describeNeededFaults(stored: KeptFind | undefined): string {
   if (stored === undefined) return 'not known';
-  const { find, blame, shrunk, experiment } = stored;
+  const { run: find, blame, shrunk, experiment } = stored;
   if (blame !== undefined) return describeNeeds(blame);
   if (traitsOf(find).hasRealTime) {
     // `tested` begins with the workload.
@@ -280,16 +285,21 @@ function describeFind(find: TrialSummary, result: HuntResult, flags: HuntFlags):
       ['note', !sentence.includes(NO_SHAPES_ADVICE) && shapeNote !== '' && shapeNote],
       [
         'shrunk',
-        shrunk
-          ? describeReduction(shrunk)
-          : stored?.gainedNothing && 'no smaller trial was found, so the original stays',
+        shrunk ? describeReduction(shrunk) : stored?.shrinking && 'no smaller trial was found, so the original stays',
       ],
     ],
     details: [['before', shrunk && `${stored.trial.id}: ${stored.sentence}`]],
     ...(stored
       ? linkToTrial((shrunk ?? stored).trial, flags.store)
-      : { next: [['again', formatSeedCommand(find, huntPartOf(result, find), result.tally, flags)]] }),
+      : { next: [['again', formatUnrecordedCommand(find, result, flags)]] }),
   };
+}
+
+function formatUnrecordedCommand(find: TrialSummary, result: HuntResult, flags: HuntFlags): string {
+  const [listing] = result.unrecorded.find(({ run }) => run === find)?.listings ?? [];
+  return listing && listing.listed.subject.bugs.length === 0
+    ? formatReproCommand(listing.listed.id, flags)
+    : formatSeedCommand(find, huntPartOf(result, find), result.tally, flags);
 }
 
 /** Lists the broken and undecided trials, with one example for each cause. */
@@ -299,7 +309,7 @@ function listBrokenOrUnknown({ brokenOrUnknown, kept: [stored] }: HuntResult, fl
     ({ outcome, reasons: [reason] }) => `${outcome} ${reason && stablePartsOf(reason)}`,
   );
   return [...causes.values()].flatMap((sameCause, index) => {
-    const storedExample = sameCause.find((example) => example === stored?.find);
+    const storedExample = sameCause.find((example) => example === stored?.run);
     const example = storedExample ?? (index < EXAMPLES_SHOWN_MAX ? sameCause[0] : undefined);
     if (example === undefined) return [];
     const others = sameCause.filter((other) => purposeOf(other) === purposeOf(example)).length - 1;
@@ -430,7 +440,7 @@ export function buildHuntJson(result: HuntResult, flags: HuntFlags): object {
     interrupted: tally.interrupted,
     firstFind: [...tally.finds.values()][0] ?? null,
     finds: finds.map((find) => {
-      const stored = kept.find((candidate) => candidate.find === find);
+      const stored = kept.find((candidate) => candidate.run === find);
       return {
         ...buildSeedJson(find),
         // Always empty, because hunts no longer try variants of a seed.
@@ -441,7 +451,7 @@ export function buildHuntJson(result: HuntResult, flags: HuntFlags): object {
         report: stored?.trial.reportPath ?? null,
         again:
           stored === undefined
-            ? formatSeedCommand(find, huntPartOf(result, find), result.tally, flags)
+            ? formatUnrecordedCommand(find, result, flags)
             : formatReproCommand(stored.trial.id, flags),
         shrunk: stored === undefined ? null : buildShrunkJson(stored.shrunk),
       };
@@ -449,7 +459,7 @@ export function buildHuntJson(result: HuntResult, flags: HuntFlags): object {
     groups: sortGroups(result).map((group) => buildGroupJson(group, result)),
     shrunk: buildShrunkJson(kept.find(({ shrunk }) => shrunk !== null)?.shrunk ?? null),
     spoiled: brokenOrUnknown.map((summary) => {
-      const { trial } = kept.find(({ find }) => find === summary) ?? {};
+      const { trial } = kept.find(({ run }) => run === summary) ?? {};
       return { ...buildSeedJson(summary), trial: trial?.id ?? null, report: trial?.reportPath ?? null };
     }),
     marks: Object.fromEntries(marks.sort(([a], [b]) => (a < b ? -1 : 1))),

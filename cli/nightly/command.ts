@@ -10,9 +10,9 @@ import { openResultsDatabase } from '../../history/store/results-database.ts';
 import { DEFAULT_OUT } from '../../reports/nightly/default-out.ts';
 import { nightlyExitCodeOf } from '../../reports/nightly/outcome.ts';
 import { abortAfter } from '../../runtime/abort-after.ts';
+import { readTestedCode } from '../../series/failure/tested-code.ts';
 import { discoverWorkloads } from '../../series/nightly/discover-workloads.ts';
 import { recallFailures } from '../../series/nightly/failures/memory.ts';
-import { readTestedCode } from '../../series/nightly/failures/tested-code.ts';
 import { loadNightlyInputs } from '../../series/nightly/load-inputs.ts';
 import { prepareOutputDirectory } from '../../series/nightly/out-directory.ts';
 import { planNightlyRun, type Shard, selectShard } from '../../series/nightly/plan.ts';
@@ -195,7 +195,15 @@ async function runNightly(flags: NightlyFlags, onPrepared?: () => void): Promise
       shard,
       config: file,
       targetOverrides: withoutUndefined({ system: flags.system, node: flags.node, workload: flags.workload }),
-      memory: recallFailures(fullPlan, { config, earlier: earlierRuns, shard, code, today: readUtcDate() }),
+      memory: recallFailures(fullPlan, {
+        ...flags,
+        file,
+        config,
+        earlier: earlierRuns,
+        shard,
+        code,
+        today: readUtcDate(),
+      }),
       paths: { store: flags.store, out: flags.out },
       signal: interrupt.signal,
       onChange: (state) => {

@@ -20,8 +20,6 @@ const ROW_LABELS: { readonly [label in NightlyNote['label']]: string } = {
   'not finished': 'stopped',
   'not shrunk': 'shrink',
   expected: 'expects',
-  'left open': 'open',
-  'set aside': 'ignored',
   closed: 'closed',
 };
 

@@ -4,7 +4,6 @@
  */
 
 import { escapeToOneLine } from '../../runtime/escape-invisible.ts';
-import type { TrialEvent } from '../../series/summary.ts';
 import type { TrialProgress } from '../../trial/phases/driver.ts';
 import { printStderr } from './print.ts';
 
@@ -69,13 +68,6 @@ export function printPreflightError(error: string, { quiet }: ProgressFlags): vo
   if (quiet) return;
   if (process.stderr.isTTY) process.stderr.write(ERASE_LINE);
   printStderr(`the preflight is still trying: ${error}\n`);
-}
-
-/** Says why a simulated trial that has ended runs again. Null for other events. */
-export function describeRerun(event: TrialEvent): string | null {
-  if ('environmentRerun' in event)
-    return `finding the environment variables that it needs (rerun ${event.environmentRerun})`;
-  return 'readsStacks' in event ? 'reading its stacks and writing its report' : null;
 }
 
 /** Returns a listener that shows a trial's progress on `line`, with the rate since its previous call. */

@@ -51,7 +51,6 @@ export async function reproForBisect(reference: string, flags: BisectFlags): Pro
   using database = openDatabaseFor(flags.store, input);
   const trial = findOrImportTrial(database, input);
   requireFailedCheck(database, trial);
-  const bundle = input.kind === 'bundle' ? input.file : undefined;
   const printVerdict = (verdict: BisectVerdict): number => {
     if (flags.json) printJson({ trial: trial.id, ...verdict });
     else print(`${trial.id}: ${verdict.commit}: ${escapeToOneLine(verdict.why)}\n`);
@@ -70,7 +69,7 @@ export async function reproForBisect(reference: string, flags: BisectFlags): Pro
   return await withInterruptibleRunner({ max: threads, showsOutput: true }, async (runner, signal) => {
     const verdict = await loadTrial(database, trial, flags)
       .then((loaded) => (isBuilt ? loaded : requireFreshPrograms(loaded)))
-      .then((loaded) => runBisectStep(database, loaded, { runner, signal, bundle, tries, onProgress, atOnce: threads }))
+      .then((loaded) => runBisectStep(database, loaded, { runner, signal, tries, onProgress, atOnce: threads }))
       .catch(skipUnusableCommit)
       .finally(line.clear);
     return signal.aborted ? EXIT_INTERRUPTED : printVerdict(verdict);

@@ -11,10 +11,12 @@ import { originalOf, type TrialRow } from '../../history/store/stored-trial.ts';
 import { summarizeVerdict } from '../../reports/trial/sentence/short-verdict.ts';
 import { describeTrialVerdict } from '../../reports/trial/sentence/verdict.ts';
 import { ordealCommand } from '../../runtime/shell-quoting.ts';
+import type { RecordedFailure } from '../../series/failure/failure.ts';
+import { readRecordedFailure, saveFailureRate } from '../../series/failure/stored.ts';
+import { closeAfterRepro } from '../../series/failure/update-list.ts';
 import { describeVersionChange, suggestNewDate } from '../../series/repro/differences.ts';
 import { keepAnomalyName } from '../../series/repro/keep-anomaly-name.ts';
 import { listViolationBundles } from '../../series/repro/nightly-output.ts';
-import { type RecordedFailure, readRecordedFailure, saveFailureRate } from '../../series/repro/recorded-failure.ts';
 import { requireDebuggable } from '../../series/repro/replay-under-debugger.ts';
 import { reproduceTrial } from '../../series/repro/reproduce.ts';
 import { isCodeUnchanged } from '../../series/repro/unchanged-code.ts';
@@ -102,7 +104,7 @@ export function createReproCommand(setExitCode: (exitCode: number) => void): Com
     )
     .argument(
       '<trial>',
-      'name of a trial, "latest", a bundle, the folder of a nightly run, a zip of either, a spec file, or a history file',
+      'name of a trial, "latest", id of a failure, a bundle, the folder of a nightly run, a zip of either, a spec file, or a history file',
     )
     .option(
       '--tries <n>',
@@ -167,11 +169,7 @@ async function reproduceInput(reference: string, flags: ReproFlags): Promise<num
   if (input.kind !== 'spec') {
     const { trial, changes } = await loadTrial(database, findOrImportTrial(database, input), flags);
     for (const { text } of changes) printProblem(text);
-    return await reproduceRecord(
-      database,
-      { trial, changes, tally, bundle: input.kind === 'bundle' ? input.file : undefined },
-      flags,
-    );
+    return await reproduceRecord(database, { trial, changes, tally }, flags);
   }
   if (flags.debug) requireDebuggable(input.spec);
   // A spec has no recorded run, so run it once to get a baseline for the reruns.
@@ -221,8 +219,6 @@ function refuseRecord(trial: TrialRow, problem: string, flags: ReproFlags): numb
 }
 
 interface RecordToReproduce extends LoadedTrial {
-  /** The file that the trial came from. */
-  readonly bundle?: string | undefined;
   /** Set if the trial is a fresh run of this corpus entry. */
   readonly entry?: RecordedFailure | undefined;
   /** Counts every trial that the command runs. */
@@ -231,7 +227,7 @@ interface RecordToReproduce extends LoadedTrial {
 
 async function reproduceRecord(
   database: ResultsDatabase,
-  { trial, changes, bundle, entry, tally }: RecordToReproduce,
+  { trial, changes, entry, tally }: RecordToReproduce,
   flags: ReproFlags,
 ): Promise<number> {
   const historyChange = describeHistoryChange(database, trial);
@@ -268,7 +264,7 @@ async function reproduceRecord(
   const title = entry ? "the entry's failure" : (listedTitle(database, trial) ?? 'no failure');
   if (flags.world !== undefined && flags.world !== trial.world)
     return reproduceInOtherWorld(flags.world, { store: database, trial, oracle, title, flags });
-  const failure = entry ?? (oracle && readRecordedFailure(database, trial, bundle));
+  const failure = entry ?? (oracle && readRecordedFailure(database, trial));
   const warning = describeVersionChange(trial);
   if (warning !== null) printProblem(warning);
   const line = createTimedStatusLine(process.stderr, flags);
@@ -318,6 +314,13 @@ async function reproduceRecord(
   else print(formatReproSummary(summary));
   const dateHint = flags.date === undefined ? suggestNewDate(trial, recorded) : null;
   if (dateHint !== null) printProblem(dateHint);
+  const { recurrence } = reproduction;
+  const isAsRecorded = changes.every(({ of }) => of === 'system' || of === 'node') && flags.set === undefined;
+  if (failure && recurrence?.answer === 'gone' && isAsRecorded && mismatch === null) {
+    const stillOpen = closeAfterRepro(database, trial, failure.spec, recurrence.cleanTries);
+    if (stillOpen !== null && !flags.quiet)
+      printStderr(`the failure ${stillOpen} stays open for nightly runs, which make enough replays for a rare bug\n`);
+  }
   if (mismatch !== null) printStderr(`ordeal: ${mismatch}\n`);
   return isCutShort ? EXIT_INTERRUPTED : exitCodeOf(outcome);
 }

@@ -5,6 +5,7 @@
 
 import { Command } from 'commander';
 import { openResultsDatabase, type ResultsDatabase } from '../../history/store/results-database.ts';
+import { describeRerun } from '../../series/describe-failure.ts';
 import { createSingleTrialOptions, type Runner } from '../../series/runner.ts';
 import { runSeries } from '../../series/series.ts';
 import type { RecordedTrial } from '../../series/summary.ts';
@@ -22,7 +23,7 @@ import { collectTypedArgs } from '../flags/typed-args.ts';
 import { withInterruptibleRunner } from '../interruptible.ts';
 import { formatExamples, type HelpExample } from '../output/help-text.ts';
 import { printProblem, printStderr } from '../output/print.ts';
-import { createProgressListener, createStatusLine, describeRerun, printPreflightError } from '../output/progress.ts';
+import { createProgressListener, createStatusLine, printPreflightError } from '../output/progress.ts';
 import { addRunHelp } from './help.ts';
 import { describeTrialStart, formatEarlyWarning, printTrial } from './output.ts';
 import { writeTrialNote } from './parent-process.ts';

@@ -10,7 +10,8 @@ import { appendTestedSystem, describeTrialSystem } from '../../reports/tested-sy
 import { formatDuration } from '../../reports/times.ts';
 import { pluralize } from '../../runtime/text.ts';
 import { describeShrunkTrial, describeStoredResult } from '../../series/describe-failure.ts';
-import type { ShrunkFind } from '../../series/finds/kept-find.ts';
+import type { ShrunkFind } from '../../series/investigation/stages/shrink.ts';
+import type { FailureRate } from '../../series/repro/certainty.ts';
 import type { ReplayResult } from '../../series/repro/replay-in-simulator.ts';
 import type { WorldResults } from '../../series/shrink/both-worlds.ts';
 import type { ProcessShrinkResult } from '../../series/shrink/processes/shrink.ts';
@@ -121,7 +122,7 @@ function buildShrinkResult(
 }
 
 export function buildSimulatedResult(
-  shrunk: StoredShrink,
+  shrunk: StoredShrink & { readonly nearby?: FailureRate | undefined },
   system: string | null,
   { notes = [], details = [] }: Pick<Result, 'notes' | 'details'>,
   flags: ShrinkFlags,

@@ -55,10 +55,17 @@ export function isBundle(file: string): boolean {
 /** A file, or its contents with a name for messages. */
 export type BundleSource = string | { readonly name: string; readonly bytes: Buffer };
 
-/** The bytes of a finished trial's bundle. It needs no room on any disk. Throws StoreError. */
-export function packBundle(database: ResultsDatabase, id: string): Buffer {
+/**
+ * The bytes of a finished trial's bundle. It needs no room on any disk. `failure` is the record of the one that it is
+ * for, if the trial shows several. Throws StoreError.
+ */
+export function packBundle(database: ResultsDatabase, id: string, failure?: object): Buffer {
   const trial = stripFilePaths(database.getTrial(id));
-  const packed = gzipSync(buildDatabaseImage((bundled) => copyTrial(database, trial, bundled)));
+  const image = buildDatabaseImage((bundled) => {
+    const copy = copyTrial(database, trial, bundled);
+    if (failure !== undefined) bundled.failures.saveOfTrial(copy, JSON.stringify(failure));
+  });
+  const packed = gzipSync(image);
   return Buffer.concat([Buffer.from(`${MAGIC}${digestOf(packed)}\n`, 'latin1'), packed]);
 }
 
@@ -66,8 +73,8 @@ export function packBundle(database: ResultsDatabase, id: string): Buffer {
  * Atomically writes a finished trial as a bundle, creating the folder if needed. Returns the size in bytes. Throws
  * StoreError.
  */
-export function writeBundle(database: ResultsDatabase, id: string, file: string): number {
-  const bytes = packBundle(database, id);
+export function writeBundle(database: ResultsDatabase, id: string, file: string, failure?: object): number {
+  const bytes = packBundle(database, id, failure);
   try {
     makeDirectory(dirname(resolve(file)));
     writeFileSync(`${file}.tmp`, bytes);
@@ -81,8 +88,8 @@ export function writeBundle(database: ResultsDatabase, id: string, file: string)
 }
 
 /**
- * Imports a bundle's trial into a database and returns its id there. A trial that the database already holds is left
- * unchanged. `accept` may reject a trial by throwing. Throws StoreError if the file is not a bundle, is damaged, has an
+ * Imports a bundle's trial into a database and returns its id there. A trial that the database already holds only gets
+ * the bundle's failure. `accept` may reject a trial by throwing. Throws StoreError if the file is not a bundle, is damaged, has an
  * incompatible version or has invalid contents.
  */
 export function readBundle(
@@ -93,7 +100,11 @@ export function readBundle(
   return withBundle(file, (bundled, trial) => {
     accept(trial);
     const existing = database.listTrials().find((other) => isSameTrial(other, trial));
-    return existing?.id ?? database.writeAtomically(() => copyTrial(bundled, stripFilePaths(trial), database));
+    if (existing === undefined)
+      return database.writeAtomically(() => copyTrial(bundled, stripFilePaths(trial), database));
+    const failure = bundled.failures.readOfTrial(trial.id);
+    if (failure !== null) database.failures.saveOfTrial(existing.id, failure);
+    return existing.id;
   });
 }
 
@@ -164,6 +175,7 @@ export function copyTrial(from: ResultsDatabase, trial: TrialRow, to: ResultsDat
   if (io !== undefined) to.writeIoRecord(id, io);
   to.saveVerdict(id, trial.outcome, trial.verdict as object);
   if (trial.anomaly !== null) to.saveAnomaly(id, trial.anomaly);
+  to.failures.saveOfTrial(id, from.failures.readOfTrial(trial.id));
   const { durationNs, outcome, traceHash, marks, historyDigest } = trial;
   to.finishTrial(id, { durationNs: durationNs ?? 0, outcome, traceHash, marks, historyDigest });
   for (const count of readReproCounts(from.directory, trial.id)) to.addReproCount(id, count);

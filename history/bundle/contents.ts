@@ -19,8 +19,16 @@ import { toStoredFault } from '../trial-records.ts';
 
 type TableCheck = readonly [schema: z.ZodType, read: () => Iterable<unknown>];
 
+const jsonText = z.string().refine((text) => {
+  try {
+    return JSON.parse(text) !== undefined;
+  } catch {
+    return false;
+  }
+});
+
 /** The columns that the readers rely on, but that no record shows. */
-const trialKeysSchema = z.object({ number: z.int(), writer_pid: z.int().nullable() });
+const trialKeysSchema = z.object({ number: z.int(), writer_pid: z.int().nullable(), failure: jsonText.nullable() });
 
 const compressed = (isValid: (unpacked: Buffer) => boolean) =>
   z.instanceof(Buffer).refine((column) => {

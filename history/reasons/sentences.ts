@@ -346,9 +346,8 @@ export const SENTENCES = {
   // Series of trials
   'extra-run-failed': ({ failure }: StringFields<'failure'>) =>
     `the store failed in a run that Ordeal added, such as a preflight or a rerun: ${failure}`,
-  'machine-overloaded': ({ why }: StringFields<'why'>) => why,
-  'cause-unchecked': () =>
-    'a loss may be the expected one, but there was no time to try it with that failure’s milder fault: raise --budget',
+  /** `name` is "crash" if a node had ended by itself. */
+  'machine-overloaded': ({ why }: StringFields<'why'> & { readonly name?: string }) => why,
   'aid-alone-fails': () => "the bug's aid alone fails in the same way",
   'clients-unchecked': ({ failure }: StringFields<'failure'>) =>
     `the hunt ended before it had checked whether this failure comes only from the crash of the clients; hunt longer. ${failure}`,

@@ -40,7 +40,7 @@ export class NightlyRunLog {
   claimId(date: string): string {
     const claim = this.#db.transaction(() => {
       const id = this.freshId(date);
-      this.#db.prepare("INSERT INTO nights (id, started_at, record) VALUES (?, 0, '{}')").run(id);
+      this.#db.prepare("INSERT INTO nights (id, started_at, record, is_listed) VALUES (?, 0, '{}', 1)").run(id);
       return id;
     });
     return this.#translateErrors(() => claim.immediate());
@@ -56,7 +56,7 @@ export class NightlyRunLog {
     this.#translateErrors(() =>
       this.#db
         .prepare(
-          `INSERT INTO nights (id, started_at, record) VALUES (?, ?, ?)
+          `INSERT INTO nights (id, started_at, record, is_listed) VALUES (?, ?, ?, 1)
            ON CONFLICT (id) DO UPDATE SET started_at = excluded.started_at, record = excluded.record`,
         )
         .run(run.id, run.startedAt, JSON.stringify(run)),

@@ -18,6 +18,7 @@ import type { FaultRecord, LogLine, MessageRecord, NodeEvent, TrialOutcome } fro
 import { createBatchWriter, emptyBatch, parseOperationRow, pushOperation, type RecordBatch } from './batch.ts';
 import { deleteTrialRows } from './delete-trial.ts';
 import { makeDirectory } from './directory.ts';
+import { FailureTable } from './failure-table.ts';
 import { reclaimFreeSpace } from './free-space.ts';
 import { historyDigest } from './history-digest.ts';
 import { type IoRecordRow, packIoRecord, unpackIoRecord } from './io-record.ts';
@@ -133,6 +134,7 @@ function enterWriteAheadLogging(db: Database): void {
 export class ResultsDatabase {
   readonly directory: string;
   readonly file: string;
+  readonly failures: FailureTable;
   readonly #db: Database;
 
   /** @internal */
@@ -140,6 +142,7 @@ export class ResultsDatabase {
     this.directory = directory;
     this.file = db.memory ? db.name : join(resolve(directory), DATABASE_FILE);
     this.#db = db;
+    this.failures = new FailureTable(db);
   }
 
   /** Registers a trial as running, written by this process, and returns its id. A copy keeps `wantedId` if it can. */
@@ -155,7 +158,7 @@ export class ResultsDatabase {
           this.#db
             .prepare(
               `INSERT INTO trials (id, spec, seed, system, world, workload, nodes, started_at, state, provenance,
-                 writer_host, writer_pid, writer_born, heartbeat_at) VALUES (?,?,?,?,?,?,?,?,'running',?,?,?,?,?)`,
+                 writer_host, writer_pid, writer_born, heartbeat_at, is_listed) VALUES (?,?,?,?,?,?,?,?,'running',?,?,?,?,?,0)`,
             )
             .run(
               id,
@@ -222,6 +225,12 @@ export class ResultsDatabase {
         ? `there is no trial "${reference}" in ${this.file}: \`ordeal show\` lists them`
         : `"${reference}" is part of ${rows.length} trials' names (${names.join(', ')}${rows.length > 5 ? ', …' : ''}): give more of the name`,
     );
+  }
+
+  /** The trial with exactly this id, such as one that a record names. Null if it has been deleted. */
+  findTrial(id: unknown): TrialRow | null {
+    const row = this.#translateErrors(() => this.#db.prepare('SELECT * FROM trials WHERE id = ?').get(String(id)));
+    return row === undefined ? null : parseTrialRow(row);
   }
 
   /**
@@ -381,7 +390,7 @@ export class ResultsDatabase {
 
   /** Stores a verdict durably. The trial need not have finished. */
   saveVerdict(id: string, outcome: TrialOutcome, verdict: object): void {
-    this.#update(id, 'outcome = ?, verdict = ?, anomaly = NULL', [outcome, JSON.stringify(verdict)]);
+    this.#update(id, 'outcome = ?, verdict = ?, anomaly = NULL, failure = NULL', [outcome, JSON.stringify(verdict)]);
   }
 
   /**

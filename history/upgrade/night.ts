@@ -15,7 +15,11 @@ export function upgradeNight(stored: unknown): unknown {
     ...upgradeItem(upgradeGaps(item), run),
     ...(isWronglyPassed(item) && { outcome: 'violation' }),
   }));
-  return { ...run, items };
+  // A failure that was set aside was not replayed.
+  const replays = listOf(run.replays)
+    .map(fieldsOf)
+    .flatMap(({ isSetAside, stalledRunsLeft: _, ...replay }) => (isSetAside ? [] : [replay]));
+  return { ...run, items, ...(Array.isArray(run.replays) && { replays }) };
 }
 
 /** Two kinds of gap were lists of their own. */

@@ -36,11 +36,7 @@ export function describeFailure({ fingerprint, items }: FailedItems): FailureTex
   const headline = finding?.headline ?? sentence;
   return {
     example,
-    place: example.lastSeen
-      ? `the nightly run of ${example.lastSeen}`
-      : example.kind === 'replay'
-        ? 'a replay'
-        : example.id,
+    place: example.lastSeen ? `a run of ${example.lastSeen}` : example.kind === 'replay' ? 'a replay' : example.id,
     name,
     headline: truncate(headline, HEADLINE_CHARS_MAX),
     title: hasMessage(fingerprint) ? failureTitle(fingerprint) : formatTitle({ ...parts, name }),

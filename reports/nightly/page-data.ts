@@ -8,6 +8,7 @@ import { selectComparableRuns, selectRunsOfStores } from './systems.ts';
 import {
   computeTrends,
   type EarlierFailure,
+  findClosedFailures,
   findGoneFailures,
   findOpenFailures,
   groupFailures,
@@ -47,13 +48,13 @@ export function buildNightlyPage(
   const comparableRuns = selectComparableRuns(run, earlier)
     .filter(({ id }) => id !== run.id)
     .slice(-TREND_RUNS);
-  const gone = findGoneFailures(run, earlier, lookback);
+  const failures = groupFailures(run, earlier, lookback);
   return {
     run,
-    failures: groupFailures(run, earlier, lookback),
-    gone,
-    closed: gone.filter(({ closedBy, fingerprint }) => closedBy === run.id && fingerprint.outcome === 'violation'),
-    open: findOpenFailures(run, earlier, lookback),
+    failures,
+    gone: findGoneFailures(run, earlier, lookback),
+    closed: findClosedFailures(run, allEarlier),
+    open: findOpenFailures(run, failures),
     gaps: listNightlyGaps(run),
     recentOutcomes: [...comparableRuns, run].map(toStripCell),
     trends: computeTrends([...comparableRuns, run]),

@@ -5,13 +5,13 @@
 
 import { WORST_FIRST } from '../../history/outcome.ts';
 import type { ExpectedFailure, Fingerprint, NightlyItem, NightlyRun } from '../../history/store/nightly-run.ts';
-import { DEFAULT_LOOKBACK_RUNS, isCarried, mayExcuse } from '../../history/store/nightly-run.ts';
+import { DEFAULT_LOOKBACK_RUNS, isCarried } from '../../history/store/nightly-run.ts';
 import type { TrialOutcome } from '../../history/trial-records.ts';
 import { formatCount, formatPercent } from '../../runtime/text.ts';
 import { formatDuration } from '../times.ts';
 import { type CommitRange, findCommitRange } from './commit-range.ts';
 import { buildFailureHistories, collectSymptoms, type FailureHistory, isComplete } from './failure-history.ts';
-import { describeFailure } from './failure-text.ts';
+import { describeFailure, failureTitle } from './failure-text.ts';
 import { nightlyOutcomeOf, selectCountedItems } from './outcome.ts';
 
 /** All of a run's items that failed with the same fingerprint, or else the one that carries that failure. */
@@ -43,8 +43,6 @@ export interface EarlierFailure {
   readonly title: string;
   readonly seenOn: number;
   readonly last: string;
-  /** The id of the run that closed it, if it is gone. */
-  readonly closedBy?: string | undefined;
   /** A sentence with the result of replaying the failing trial in this run, if it was replayed. */
   readonly replay?: string | undefined;
 }
@@ -63,9 +61,7 @@ export function groupFailures(
   const present = buildFailureHistories(runs, lookback).filter((history) => listItems(history).length > 0);
   const failures = present.map((history): NightlyFailure => {
     const { fingerprint, first } = history;
-    const otherSymptoms = collectSymptoms(history).filter(
-      ({ id, title }) => id !== fingerprint.id && title !== fingerprint.title,
-    );
+    const otherSymptoms = collectSymptoms(history).filter(({ id }) => id !== fingerprint.id);
     const expected = run.expected?.find(({ failure }) => failure === fingerprint.id) ?? null;
     return {
       fingerprint,
@@ -73,7 +69,7 @@ export function groupFailures(
       recurrence: measureRecurrence(history, run, selectEarlierRuns(run, earlier, history.system), lookback),
       aliases: otherSymptoms.map(({ id, title }) => `${title} [${id}]`),
       range: first.items.some(isCarried) ? null : findCommitRange(history, runs),
-      expected: fingerprint.outcome === 'violation' && mayExcuse(fingerprint.id, fingerprint) ? expected : null,
+      expected: expected?.hasExpired || listItems(history).some(({ isExpected }) => isExpected) ? expected : null,
     };
   });
   // Expected failures come last.
@@ -102,51 +98,58 @@ function measureRecurrence(
   return { nights: comparedRuns.length, seenOn: failedRuns.length, first, last };
 }
 
-/** Earlier failures that are gone. Returns nothing for an incomplete run, which might still have found them. */
+/** The failures that this run's replays have closed, unless it has seen them since. */
+export function findClosedFailures(run: NightlyRun, earlier: readonly NightlyRun[]): EarlierFailure[] {
+  return (run.replays ?? []).flatMap(({ failure, isGone, closed, sentence }) => {
+    if (!isGone || hasSymptom(run, failure)) return [];
+    const seenIn = selectEarlierRuns(run, earlier, null).filter((other) => hasFailure(other, failure));
+    const items = seenIn.at(-1)?.items.filter(({ fingerprint }) => fingerprint?.id === failure) ?? [];
+    const fingerprint = closed?.fingerprint ?? items[0]?.fingerprint;
+    if (!fingerprint) return [];
+    const title = items.length > 0 ? describeFailure({ fingerprint, items }).title : failureTitle(fingerprint);
+    return {
+      fingerprint,
+      title,
+      seenOn: seenIn.length,
+      last: seenIn.at(-1)?.date ?? closed?.lastSeen ?? run.date,
+      replay: sentence,
+    };
+  });
+}
+
+const hasSymptom = ({ items }: NightlyRun, id: string): boolean =>
+  items.some(({ fingerprint, symptoms = [] }) => [fingerprint, ...symptoms].some((symptom) => symptom?.id === id));
+
+/** Earlier failures that are gone. An incomplete run might still have found them, so it has only those that it closed. */
 export function findGoneFailures(
   run: NightlyRun,
   earlier: readonly NightlyRun[],
   lookback = DEFAULT_LOOKBACK_RUNS,
 ): EarlierFailure[] {
-  if (!isComplete(run)) return [];
-  const seen = new Set(run.items.flatMap(({ symptoms = [] }) => symptoms.map(({ id }) => id)));
-  return findAbsentFailures(run, earlier, lookback, ({ isGone, fingerprint }) => isGone && !seen.has(fingerprint.id));
-}
-
-/** Earlier violations that this run has not seen, and that no replay has shown to be gone. */
-export function findOpenFailures(
-  run: NightlyRun,
-  earlier: readonly NightlyRun[],
-  lookback = DEFAULT_LOOKBACK_RUNS,
-): EarlierFailure[] {
-  if (run.endedAt === null) return [];
-  return findAbsentFailures(
-    run,
-    earlier,
-    lookback,
-    ({ isGone, fingerprint }) => !isGone && fingerprint.outcome === 'violation',
-  );
-}
-
-/** The earlier failures of this run's systems that did not recur. */
-function findAbsentFailures(
-  run: NightlyRun,
-  earlier: readonly NightlyRun[],
-  lookback: number,
-  isWanted: (history: FailureHistory) => boolean,
-): EarlierFailure[] {
+  const closed = findClosedFailures(run, earlier);
+  if (!isComplete(run)) return closed;
   const systems = new Set(run.items.map((item) => item.system ?? null));
-  return buildFailureHistories([...selectEarlierRuns(run, earlier, null), run], lookback)
-    .filter((history) => history.last.run !== run && systems.has(history.system) && isWanted(history))
-    .map(({ fingerprint, occurrences, last, closedBy }) => ({
-      fingerprint,
-      title: describeFailure({ fingerprint, items: last.items }).title,
-      closedBy: closedBy?.id,
-      seenOn: occurrences.length,
-      last: last.run.date,
-      replay: run.replays?.find(({ failure }) => failure === fingerprint.id)?.sentence,
-    }));
+  const isListed = (id: string): boolean =>
+    hasSymptom(run, id) || closed.some(({ fingerprint }) => fingerprint.id === id);
+  const others = buildFailureHistories([...selectEarlierRuns(run, earlier, null), run], lookback)
+    .filter(({ isGone, system, fingerprint }) => isGone && systems.has(system) && !isListed(fingerprint.id))
+    .map(({ fingerprint, occurrences, last }) => {
+      const { title } = describeFailure({ fingerprint, items: last.items });
+      return { fingerprint, title, seenOn: occurrences.length, last: last.run.date };
+    });
+  return [...closed, ...others];
 }
+
+/** Earlier failures that this run has not seen, and that no replay has shown to be gone. */
+export const findOpenFailures = (run: NightlyRun, failures: readonly NightlyFailure[]): EarlierFailure[] =>
+  failures.flatMap((failure) => {
+    const { fingerprint, items, recurrence } = failure;
+    const { title, example } = describeFailure(failure);
+    const replay = run.replays?.find((one) => one.failure === fingerprint.id)?.sentence;
+    return items.every(isCarried)
+      ? { fingerprint, title, seenOn: recurrence.seenOn, last: example.lastSeen ?? run.date, replay }
+      : [];
+  });
 
 /** Whether the configuration expects the failure, so that it does not fail the run. */
 export const isExcused = ({ items }: NightlyFailure): boolean => items.every(({ isExpected }) => isExpected);

@@ -22,7 +22,9 @@ export async function recordAgain(
   spec: CompleteSpec,
   earlier: TrialIdentity,
   runner: Runner,
-  options: Pick<RunnerTrialOptions, 'tally' | 'origin' | 'stacksSignal'> & { readonly store: ResultsDatabase },
+  options: Pick<RunnerTrialOptions, 'tally' | 'origin' | 'signal' | 'stacksSignal'> & {
+    readonly store: ResultsDatabase;
+  },
 ): Promise<RecordingResult> {
   const trial = await runner.record(spec, { ...options, earlier, purpose: 'recording' });
   const reason =

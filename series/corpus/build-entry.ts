@@ -6,8 +6,8 @@ import { InputError } from '../../trial/input-error.ts';
 import { testedCommit } from '../../trial/provenance.ts';
 import { namedSystem } from '../../trial/spec/definitions.ts';
 import { listedTitle } from '../../trial/trial-report.ts';
+import { readRecordedFailure } from '../failure/stored.ts';
 import { readRecordedSoftware } from '../repro/differences.ts';
-import { readRecordedFailure } from '../repro/recorded-failure.ts';
 import { type CorpusEntry, TRIES_MAX } from './corpus.ts';
 
 /** The entry for a failed trial whose files are loaded, not yet measured. Throws InputError. */

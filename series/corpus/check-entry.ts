@@ -7,14 +7,13 @@
  */
 
 import type { Gap } from '../../history/gaps/gap.ts';
-import { saveReproCount } from '../../history/store/repro-counts.ts';
 import type { ResultsDatabase } from '../../history/store/results-database.ts';
 import type { TrialOutcome } from '../../history/trial-records.ts';
 import { pluralize } from '../../runtime/text.ts';
 import { fingerprintSoftware } from '../../trial/environment/software.ts';
-import { describeOracle } from '../../trial/verdict/oracle.ts';
 import { traitsOf } from '../../world/traits.ts';
 import { describeFailure } from '../describe-failure.ts';
+import { isFailure } from '../failure/failure.ts';
 import { limitsOf, type TryRange } from '../repro/certainty.ts';
 import { type EnvironmentDifference, findEnvironmentDifferences } from '../repro/differences.ts';
 import { decideRecurrence, type RecurrenceOptions } from '../repro/recurrence.ts';
@@ -36,7 +35,7 @@ export interface CheckedEntry {
   readonly differences?: readonly EnvironmentDifference[];
   /** The stored run that went wrong, if there is one. */
   readonly trial: StoredTrial | null;
-  /** For a violation: the summary of that run. */
+  /** For a failure: the summary of that run. */
   readonly run?: TrialSummary | undefined;
 }
 
@@ -63,10 +62,6 @@ export async function checkEntry(
   const checked = { outcome, trial: decisiveRun?.stored ?? null, ...(differences.length > 0 && { differences }) };
   if (outcome === 'violation') {
     if (isPlanted) return { ...checked, outcome: 'pass', sentence: 'it is still caught' };
-    // Reruns of the new trial go by the entry's rate.
-    const labels = { other: 0, at: Date.now(), commit: null, oracle: describeOracle(entry.oracle) };
-    if (answer === 'recurs' && entry.rate && checked.trial)
-      saveReproCount(store().directory, checked.trial.id, { ...entry.rate, ...labels });
     const result = answer === 'recurs' ? 'fails again' : 'fails in another way';
     const headline = `${name} ${result}, in ${stage}, seed ${decisiveRun?.seed}`;
     return {
@@ -77,7 +72,12 @@ export async function checkEntry(
     };
   }
   if (tally.interrupted) return { outcome: 'unknown', trial: null, sentence: `${name} was interrupted` };
-  if (answer === 'undecided') return { ...checked, sentence: `${name} could not be checked: ${why}` };
+  if (answer === 'undecided')
+    return {
+      ...checked,
+      ...(!isPlanted && decisiveRun && isFailure(decisiveRun) && { run: decisiveRun }),
+      sentence: `${name} could not be checked: ${why}`,
+    };
   if (isPlanted)
     return { ...checked, outcome: 'broken', isMissed: true, sentence: `${name} is not found any more in ${runs}` };
   return { ...checked, sentence: `not seen in ${runs}`, gaps: tally.gaps.shared };

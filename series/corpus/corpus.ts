@@ -6,6 +6,7 @@
 import { existsSync, readdirSync } from 'node:fs';
 import { basename, join, resolve } from 'node:path';
 import { z } from 'zod';
+import { fingerprintSchema } from '../../history/store/nightly-run.ts';
 import { upgradeRegression } from '../../history/upgrade/regression.ts';
 import { relativePath } from '../../runtime/slashes.ts';
 import { pluralize } from '../../runtime/text.ts';
@@ -39,6 +40,8 @@ export const TRIES_MAX = 10_000;
 
 export const entrySchema = z.strictObject({
   name: z.string(),
+  /** The id of the failure that it was made from. */
+  id: fingerprintSchema.shape.id.optional(),
   /** The check that detected the failure. */
   oracle: oracleSchema,
   /** The identities of the trial's anomalies, beginning with this failure's. */

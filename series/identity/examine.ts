@@ -13,38 +13,39 @@ import type { WithDefinitions } from '../../trial/spec/definitions.ts';
 import { standsAlone } from './compare.ts';
 import { buildFingerprintContext, fingerprintOfAnomaly, fingerprintOfUnexamined, symptomsOf } from './fingerprint.ts';
 import { identifyAnomalies } from './identify.ts';
+import type { IdentifiedAnomaly } from './identity.ts';
 import { isMissedWrite, normalizeShape } from './shape.ts';
 
 const EXAMINE_MS = 10_000;
 
-interface Symptom {
+interface ExaminedSymptom {
   readonly fingerprint: Fingerprint;
   /** Null for the symptom that says that the examination is incomplete. */
-  readonly example: Anomaly | null;
+  readonly identified: IdentifiedAnomaly | null;
 }
 
-/** Returns nothing unless the verdict is a violation. The verdict's own symptoms come first. */
-export function examineTrial(tested: WithDefinitions, data: TrialData): Symptom[] {
+/** Returns nothing unless the verdict is a violation. Its own symptoms come first; without `tested`, they are all. */
+export function examineTrial(data: TrialData, tested?: WithDefinitions): ExaminedSymptom[] {
   const { verdict, operations } = data;
   if (verdict.outcome !== 'violation') return [];
-  const { anomalies, isComplete } = examineHistory(tested, verdict, operations);
-  const hasStaleRead = verdict.anomalies.some(isMissedWrite);
-  const identified = identifyAnomalies(data, anomalies).filter(
+  const { anomalies = [], isComplete = true } = tested ? examineHistory(tested, verdict, operations) : {};
+  const hasStaleRead = tested !== undefined && verdict.anomalies.some(isMissedWrite);
+  const all = identifyAnomalies(data, anomalies).filter(
     ({ anomaly, identity }, rank) =>
       rank === 0 || standsAlone(identity) || !(hasStaleRead && isExplainedByStaleRead(anomaly, operations)),
   );
-  const context = buildFingerprintContext(data, identified);
-  const symptoms = symptomsOf(data, identified).map((fingerprint, rank) => {
-    const first = identified.find((one) => fingerprintOfAnomaly(one, context).id === fingerprint.id);
+  const context = buildFingerprintContext(data, all);
+  const symptoms = symptomsOf(data, all).map((fingerprint, rank) => {
+    const identified = all.find((one) => fingerprintOfAnomaly(one, context).id === fingerprint.id) ?? null;
     const headline =
-      first && rank > 0 && fingerprint.code === undefined && summarizeAnomaly(data, first.anomaly).sentence;
-    return { fingerprint: { ...fingerprint, ...(headline && { headline }) }, example: first?.anomaly ?? null };
+      identified && rank > 0 && fingerprint.code === undefined && summarizeAnomaly(data, identified.anomaly).sentence;
+    return { fingerprint: { ...fingerprint, ...(headline && { headline }) }, identified };
   });
-  return isComplete ? symptoms : [...symptoms, { fingerprint: fingerprintOfUnexamined(context), example: null }];
+  return isComplete ? symptoms : [...symptoms, { fingerprint: fingerprintOfUnexamined(context), identified: null }];
 }
 
 export const listAllFingerprints = (tested: WithDefinitions, data: TrialData): Fingerprint[] =>
-  examineTrial(tested, data).map(({ fingerprint }) => fingerprint);
+  examineTrial(data, tested).map(({ fingerprint }) => fingerprint);
 
 /**
  * Among many stale reads, some miss a write that is not yet acknowledged. Such a read contradicts only another answer,

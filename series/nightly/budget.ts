@@ -11,6 +11,7 @@
  * and stops no trial. So a slow machine tests less or ends late, but reaches the same verdicts.
  */
 
+import { OVERTIME_MS } from '../investigation/investigate.ts';
 import type { HuntItem, PlanItem, TrialItem } from './plan-item.ts';
 
 export interface TimeLeft {
@@ -19,11 +20,11 @@ export interface TimeLeft {
   readonly huntMs: number;
 }
 
-/** A hunt's seed or a worker's job that still runs this long after its time counts as hung. */
+/** A worker's job that still runs this long after its time counts as hung. */
 export const HUNG_AFTER_MS = 60_000;
 /** A hunt whose seeds take milliseconds gets this long even if the run is late. */
 export const QUICK_HUNT_MS = 3000;
-/** A failure that is found at the very end may be shrunk for this share of the budget. */
+/** A failure that is found at the very end may be shrunk for this share of the budget, within the overtime. */
 const OVERTIME_SHARE = 0.03;
 /** Replays may take this long even if required work fills the budget. Otherwise no failure could ever be closed. */
 const REPLAY_MS_MIN = 30_000;
@@ -57,7 +58,7 @@ export class Budget implements TimeLeft {
     this.#items = items;
     this.#budgetMs = budgetMs;
     this.huntMs = budgetMs * items.reduce((sum, item) => sum + (item.kind === 'hunt' ? item.share : 0), 0);
-    this.overtimeMs = budgetMs * OVERTIME_SHARE;
+    this.overtimeMs = Math.min(budgetMs * OVERTIME_SHARE, OVERTIME_MS);
   }
 
   get leftMs(): number {

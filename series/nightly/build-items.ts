@@ -13,10 +13,10 @@ import { resolveEntry, specFieldsOf, type TestTarget, withoutUndefined } from '.
 import { selfTestOf } from '../../trial/spec/choices.ts';
 import type { CompleteSpec } from '../../trial/spec/schema.ts';
 import { trialTraits } from '../../trial/spec/traits.ts';
+import { hashOf } from '../hash.ts';
 import { chooseDefaultWorld } from '../hunt/processes/plan.ts';
 import { runsSlowly } from '../slow-trials.ts';
 import { chooseCanaryWorkload } from './discover-workloads.ts';
-import { hashOf } from './hash.ts';
 import { estimateTrialMs, longestRealMs, parseConfiguredSpec, sortMatrices } from './matrix.ts';
 import type { CanaryItem } from './plan-item.ts';
 

@@ -10,11 +10,11 @@ import { printNotes } from '../../trial/project/notes.ts';
 import { resolveEntry, specFieldsOf, type TestTarget } from '../../trial/project/project.ts';
 import { namedSystem } from '../../trial/spec/definitions.ts';
 import { traitsOf } from '../../world/traits.ts';
+import { hashOf } from '../hash.ts';
 import type { Hunt } from '../hunt/hunt.ts';
 import { planHunt } from '../hunt/processes/plan.ts';
 import type { Runner } from '../runner.ts';
 import { Tally } from '../tally.ts';
-import { hashOf } from './hash.ts';
 
 export interface WorkloadDiscovery extends DiscoveredWorkloads {
   readonly hunt: Hunt;

@@ -12,13 +12,13 @@ import { keepsName } from '../../trial/project/layers.ts';
 import { resolveEntry, specFieldsOf, type TestTarget, withoutUndefined } from '../../trial/project/project.ts';
 import { systemOf } from '../../trial/spec/definitions.ts';
 import { listFaultsOfAll } from '../../trial/spec/possible-faults.ts';
+import { hashOf } from '../hash.ts';
 import { chooseDefaultWorld } from '../hunt/processes/plan.ts';
 import { chooseHostedWorkloads } from '../hunt/workloads.ts';
 import { hasBothWorlds, SIMULATED_SERVERS_MIN } from '../hunt/worlds.ts';
 import { runsSlowly } from '../slow-trials.ts';
 import { QUICK_HUNT_MS } from './budget.ts';
 import { listMainMatrices } from './build-items.ts';
-import { hashOf } from './hash.ts';
 import { parseConfiguredSpec } from './matrix.ts';
 import type { HuntItem } from './plan-item.ts';
 

@@ -15,11 +15,11 @@ import { messageOf } from '../../reports/nightly/failure-text.ts';
 import { maskData } from '../../runtime/secrets/mask.ts';
 import type { WithDefinitions } from '../../trial/spec/definitions.ts';
 import { formatRunCommand } from '../../trial/spec/fields.ts';
+import type { FailureSource } from '../failure/source.ts';
 import type { Hunt } from '../hunt/hunt.ts';
 import type { SeedExecutor } from '../hunt/seed-executor.ts';
 import { fingerprintOfReason } from '../identity/fingerprint.ts';
 import type { Runner } from '../runner.ts';
-import type { KnownFailures } from './failures/known-failures.ts';
 import type { PlanItem } from './plan-item.ts';
 
 /** Where an item's results go. */
@@ -37,10 +37,14 @@ export interface ItemOptions {
   readonly paths: OutputPaths;
   /** How long a hunt may run, or a trial together with its shrinking. */
   readonly budgetMs: number;
-  /** After this much wall time, the item is stopped. For a hunt, it limits the shrinking. */
+  /** After this much wall time, the item is stopped. For a hunt, it limits the investigations. */
   readonly limitMs: number;
-  /** Which violations are expected, or known from earlier runs. */
-  readonly known?: KnownFailures;
+  /** Whom its failures belong to, and which are expected. */
+  readonly source: FailureSource;
+  /** Milliseconds since 1970. A failure that was seen before is not new. */
+  readonly runStartedAt: number;
+  /** Gets the results of a failed trial as soon as it is seen, and whenever they change. They replace those of `id`. */
+  readonly onFound?: (id: string, results: readonly ItemResult[]) => void;
   /** The items of this run that have ended. A queue's worker does not know them, and shrinks nothing. */
   readonly finished?: readonly NightlyItem[];
   readonly onProgress: (text: string) => void;
@@ -54,7 +58,7 @@ export interface ItemContext extends ItemOptions, WithDefinitions {
   readonly createExecutor?: (hunt: Hunt) => SeedExecutor;
 }
 
-/** An item's result. A hunt also returns an extra result for each failure, with its own `id`. */
+/** An item's result. Each further failure that it shows has an extra result, with its own `id`. */
 export interface ItemResult
   extends Pick<
     NightlyItem,

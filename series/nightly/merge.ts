@@ -5,7 +5,7 @@
 
 import { cpSync, existsSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { readBundle, verifyBundle } from '../../history/bundle/bundle.ts';
+import { isBundle, readBundle, verifyBundle } from '../../history/bundle/bundle.ts';
 import { because } from '../../history/reasons/reason.ts';
 import {
   isCarried,
@@ -21,8 +21,16 @@ import { buildItemReproCommand } from '../../reports/nightly/outcome.ts';
 import { ordealVersion } from '../../runtime/compiled.ts';
 import { InputError } from '../../trial/input-error.ts';
 import { requireValidVerdict } from '../../trial/stored.ts';
+import type { Failure } from '../failure/failure.ts';
+import { codeSchema } from '../failure/failure.ts';
+import { FailureList } from '../failure/list.ts';
+import { readFailureFile } from '../failure/load.ts';
+import { createCommandSource } from '../failure/source.ts';
+import { readTrialFailure, saveTrialFailure } from '../failure/stored.ts';
+import { listTrial, updateFailureList } from '../failure/update-list.ts';
 import { fingerprintOfReason } from '../identity/fingerprint.ts';
 import { RESULT_FILE, readNightlyRun } from '../night-result.ts';
+import { createNightlySource } from './failures/memory.ts';
 import type { OutputPaths } from './item.ts';
 import { INDEX_FROM_REPORT } from './out-directory.ts';
 
@@ -163,27 +171,49 @@ export function copyShardFiles({ results }: Shards, out: string): void {
 }
 
 /**
- * Imports one trial of each distinct violation into the results database, for the next nightly run to replay. Returns
- * the record with the trials' new ids, and with a broken item for each bundle that cannot be read or stored.
+ * Adds one trial of each distinct failure to the results folder and its list, for the next nightly run to replay.
+ * Returns the record with the trials' new ids, and with a broken item for each bundle that cannot be read or stored.
  */
 export function importViolations(run: NightlyRun, paths: OutputPaths): NightlyRun {
-  const stored = new Map<NightlyItem, string>();
+  const stored = new Map<NightlyItem, string | null>();
   const problems: NightlyItem[] = [];
-  const database = openResultsDatabase(paths.store, 'write');
+  using database = openResultsDatabase(paths.store, 'write');
+  const source = createNightlySource(paths.store, run);
+  updateFailureList(database, createCommandSource(paths.store));
+  const withCode = (failure: Failure): Failure => ({ ...failure, code: codeSchema.parse(run) });
   for (const item of new Set([...rankExamples(run.items), ...run.items])) {
     if (item.bundle === null) continue;
     const file = join(paths.out, item.bundle);
     const isKept = [...stored.keys()].some(({ fingerprint }) => fingerprint?.id === item.fingerprint?.id);
+    const isFailure = item.outcome === 'violation' || item.symptoms !== undefined;
     try {
-      if (item.outcome !== 'violation' || isCarried(item) || isKept || run.bugs.length > 0) verifyBundle(file);
-      else stored.set(item, readBundle(file, database, requireValidVerdict));
+      const record = isBundle(file) ? null : readFailureFile(file);
+      if (!isFailure || isCarried(item) || isKept || run.bugs.length > 0) {
+        if (record === null) verifyBundle(file);
+      } else if (record !== null) {
+        const { spec, ...failure } = record;
+        const sighting = {
+          failure: withCode(failure),
+          spec,
+          trial: null,
+          provenance: { storeKey: item.storeKey ?? null },
+          at: item.startedAt ?? run.startedAt,
+        };
+        new FailureList(database).add(sighting, source);
+        stored.set(item, null);
+      } else {
+        const trial = database.getTrial(readBundle(file, database, requireValidVerdict));
+        const failure = readTrialFailure(database, trial);
+        if (failure !== null) saveTrialFailure(database, trial.id, withCode(failure));
+        listTrial(database, trial, source);
+        stored.set(item, trial.id);
+      }
     } catch (error) {
       if (!(error instanceof StoreError)) throw error;
       const sentence = `the bundle of ${item.id} cannot be replayed: ${error.message}`.slice(0, PROBLEM_CHARS_MAX);
       problems.push(buildBrokenItem(`shard/bundle-${problems.length + 1}`, item.shard, sentence));
     }
   }
-  database.close();
   const items = run.items.map((item) => ({ ...item, trial: stored.get(item) ?? item.trial }));
   return { ...run, items: [...items, ...problems] };
 }

@@ -10,32 +10,27 @@
 import { existsSync } from 'node:fs';
 import { hostname } from 'node:os';
 import path from 'node:path';
-import {
-  NIGHTLY_ITEMS_MAX,
-  type NightlyItem,
-  type NightlyRun,
-  NOTHING_MEASURED,
-} from '../../history/store/nightly-run.ts';
+import { isCarried, NIGHTLY_ITEMS_MAX, type NightlyItem, type NightlyRun } from '../../history/store/nightly-run.ts';
 import { openResultsDatabase } from '../../history/store/results-database.ts';
-import type { FailureHistory, TestedCode } from '../../reports/nightly/failure-history.ts';
-import { selectCountedItems } from '../../reports/nightly/outcome.ts';
+import type { TestedCode } from '../../reports/nightly/failure-history.ts';
 import { ordealVersion } from '../../runtime/compiled.ts';
 import { relativePath } from '../../runtime/slashes.ts';
 import { listAncestors, projectRoot } from '../../trial/project/root.ts';
+import type { ListedFailure } from '../failure/list.ts';
+import { FailureList } from '../failure/list.ts';
+import { hasFailedOn, readTestedCode } from '../failure/tested-code.ts';
 import { type Runner, withRunner } from '../runner.ts';
 import { Budget, HUNG_AFTER_MS, isOptional } from './budget.ts';
 import type { WorkloadDiscovery } from './discover-workloads.ts';
 import { buildDiscoveryItem, keepDiscoveryFinds, listDiscoveryFailures } from './execute/discovery-finds.ts';
 import { runPlanItem } from './execute/run-item.ts';
-import { KnownFailures } from './failures/known-failures.ts';
-import { type FailureMemory, NO_MEMORY } from './failures/memory.ts';
+import { createNightlySource, type FailureMemory, NO_MEMORY, rememberReplay } from './failures/memory.ts';
 import { buildMissedFaultItems } from './failures/missed-faults.ts';
-import { buildReplayRecord, carryOpenFailures } from './failures/open-failures.ts';
+import { buildCarriedItem, carryOpenFailures, exportCarriedItems } from './failures/open-failures.ts';
 import { type FailureReplayResult, replayFailure } from './failures/replay.ts';
-import { hasFailedOn, readTestedCode } from './failures/tested-code.ts';
 import { buildFurtherResult, type ItemContext, type ItemOptions, type ItemResult, type OutputPaths } from './item.ts';
 import { createPendingItem, type NightlyPlan, type Shard } from './plan.ts';
-import { type PlanItem, storeKeyOfItem } from './plan-item.ts';
+import { itemTargetOf, type PlanItem, storeKeyOfItem } from './plan-item.ts';
 import { listFaultsBySystem } from './possible-faults.ts';
 import { withoutFurtherTries } from './regression-items.ts';
 
@@ -75,8 +70,12 @@ const SENTENCE_CHARS_MAX = 3000;
 /** Runs a plan and resolves with the nightly run's record, even if items failed. */
 export async function executeNightlyRun(plan: NightlyPlan, options: NightlyRunOptions): Promise<NightlyRun> {
   const { shard, signal, onChange, memory = NO_MEMORY, code = readTestedCode() } = options;
-  const known = new KnownFailures(memory.histories, memory.expected);
-  const replayItems: NightlyItem[] = [];
+  const settings = { config: options.config, ...options.targetOverrides, expected: memory.expected };
+  const source = createNightlySource(options.paths.store, settings);
+  const paths = { ...options.paths, date: plan.date };
+  using database = openResultsDatabase(paths.store, 'write');
+  /** The items of each failed trial, by the id of the first. Those of replays are kept apart, because they come first. */
+  const found = { replayed: new Map<string, NightlyItem[]>(), planned: new Map<string, NightlyItem[]>() };
   const budgetMs = Math.round(plan.budgetMs / (shard?.count ?? 1));
   const budget = new Budget(plan.items, budgetMs, options.planningMs);
   const leftOut: string[] = [];
@@ -110,13 +109,17 @@ export async function executeNightlyRun(plan: NightlyPlan, options: NightlyRunOp
     interrupted: false,
     items: [],
   };
-  const publish = (change: Partial<NightlyRun> = {}): void => {
+  const publish = (change: Partial<NightlyRun> = {}, exportCarried = (carried: NightlyItem[]) => carried): void => {
     const unplanned = [...leftOut, ...plan.unplanned].slice(0, NIGHTLY_ITEMS_MAX);
+    const planned = [...items.values()].flatMap((item) => found.planned.get(item.id) ?? item);
+    const further = [...found.planned].flatMap(([id, ofTrial]) => (items.has(id) ? [] : ofTrial));
+    const replayed = [...found.replayed.values()].flat();
+    const seen = { ...record, ...change, items: withoutRepeatedFailures([...replayed, ...planned, ...further]) };
+    const carried = exportCarried(carryOpenFailures(seen, memory.open));
     record = {
-      ...record,
-      ...change,
+      ...seen,
       ...(unplanned.length > 0 && { unplanned }),
-      items: [...replayItems, ...items.values()],
+      items: seen.items.toSpliced(seen.items.findLastIndex(({ kind }) => kind === 'replay') + 1, 0, ...carried),
     };
     onChange(record);
   };
@@ -124,22 +127,33 @@ export async function executeNightlyRun(plan: NightlyPlan, options: NightlyRunOp
     const before = items.get(id);
     if (before !== undefined) items.set(id, { ...before, ...change });
   };
-  const listedFailures = new Set<string | undefined>();
-  /** Adds a result for each further failure of the same trial that the run does not list yet. */
-  const identifyFailures = ({ reservation, isTooShort: _, ...result }: ItemResult, replayOf?: string): ItemResult[] => {
-    const primary = known.identify(result, replayOf);
-    const results: ItemResult[] = [primary];
-    if (primary.isExpected && reservation !== undefined) results.push(buildFurtherResult(result, reservation));
-    listedFailures.add(primary.fingerprint?.id);
-    for (const failure of known.identifySeparate(result)) {
-      const id = failure.fingerprint?.id;
-      if (listedFailures.has(id)) continue;
-      listedFailures.add(id);
-      results.push({ ...result, ...failure, id: `${result.id}/${id}`, measures: NOTHING_MEASURED, wallMs: 0 });
-    }
-    return results;
-  };
-
+  const startItem = (id: string, onFound: NonNullable<ItemOptions['onFound']>) => ({
+    paths,
+    signal,
+    source,
+    runStartedAt: record.startedAt,
+    finished: record.items.filter((item) => item.state === 'done' && !isCarried(item)),
+    onProgress: (text: string) => options.onProgress({ id }, text),
+    onFound,
+  });
+  const toItems = (base: NightlyItem, results: readonly ItemResult[]): NightlyItem[] =>
+    results.flatMap(({ reservation, isTooShort: _, ...result }, rank) => {
+      const isFind =
+        result.outcome === 'violation' && (base.kind === 'trial' || isHunt(base)) && result.bundle !== null;
+      const item = {
+        ...base,
+        ...result,
+        ...(rank > 0 && { wallMs: 0 }),
+        ...(isFind && { isShrunk: result.original !== undefined }),
+      };
+      const reserved =
+        result.isExpected && reservation ? [{ ...base, ...buildFurtherResult(result, reservation) }] : [];
+      return [item, ...reserved].map((one) => ({ ...one, state: 'done' as const }));
+    });
+  const startedItem = (planned: PlanItem): NightlyItem => ({
+    ...createWaitingItem(planned),
+    startedAt: items.get(planned.id)?.startedAt ?? Date.now(),
+  });
   const tracker: RunTracker = {
     budget,
     leftOut,
@@ -152,45 +166,41 @@ export async function executeNightlyRun(plan: NightlyPlan, options: NightlyRunOp
     },
     skip: ({ id }, reason) =>
       updateItem(id, { state: 'not-run', sentence: `not run: ${reason}`.slice(0, SENTENCE_CHARS_MAX) }),
-    begin({ id }) {
-      updateItem(id, { state: 'running', startedAt: Date.now(), sentence: 'running' });
+    begin(planned) {
+      updateItem(planned.id, { state: 'running', startedAt: Date.now(), sentence: 'running' });
       publish();
-      return {
-        paths: { ...options.paths, date: plan.date },
-        signal,
-        known,
-        finished: record.items.filter(({ state }) => state === 'done'),
-        onProgress: (text) => options.onProgress({ id }, text),
-      };
+      return startItem(planned.id, (id, results) => {
+        found.planned.set(id, toItems(startedItem(planned), results));
+        publish();
+      });
     },
     end(planned, results, wallMs) {
       if (results[0]?.isTooShort && budget.hasTested) return tracker.drop(planned);
       budget.recordEnd(planned, wallMs, results[0]?.outcome === 'pass');
-      for (const result of markExpectedHunt(results.flatMap((one) => identifyFailures(one)))) {
-        if (!items.has(result.id)) items.set(result.id, { ...createWaitingItem(planned), startedAt: Date.now() });
-        updateItem(result.id, { wallMs: result.id === planned.id ? wallMs : null, ...result, state: 'done' });
-        const isFind = result.outcome === 'violation' && (planned.kind === 'trial' || isHunt(planned));
-        if (isFind && result.bundle !== null) updateItem(result.id, { isShrunk: result.original !== undefined });
-      }
+      // An error after a failure was published must not take its place.
+      const earlier = results[0]?.symptoms ? [] : (found.planned.get(planned.id) ?? []);
+      const ended = toItems({ ...startedItem(planned), wallMs }, results);
+      if (results[0] !== undefined)
+        found.planned.set(results[0].id, [
+          ...earlier,
+          ...ended.map((item) => (earlier.length > 0 ? { ...item, id: `${item.id}/error` } : item)),
+        ]);
       publish();
     },
-    recordReplay(failure, { violation, ...replayed }, wallMs) {
-      const { system } = failure;
-      const { id } = failure.fingerprint;
-      if (replayed.isGone) known.markGone(id);
-      let renamedTo: string | undefined;
-      if (violation !== undefined && system !== null) {
-        const { systemName, node, check } = violation.finder;
-        const ran = { shard: shard?.index ?? null, startedAt: Date.now() - wallMs, wallMs };
-        const isRenamed = violation.isSame && failure.fingerprint.isProvisional;
-        if (isRenamed) known.forget(id);
-        const results = identifyFailures(violation.result, violation.isSame && !isRenamed ? id : undefined);
-        if (isRenamed && results[0]?.fingerprint?.id !== id) renamedTo = results[0]?.fingerprint?.id;
-        for (const result of results)
-          replayItems.push({ ...ran, ...result, kind: 'replay', state: 'done', system, systemName, node, check });
-      }
-      const replay = { ...buildReplayRecord(failure, replayed, memory.memoryRuns), ...(renamedTo && { renamedTo }) };
-      publish({ replays: [...(record.replays ?? []), replay] });
+    async replay(listed, run) {
+      const startedAt = Date.now();
+      const { lastSeen: _, isExpected: __, finding: ___, ...carried } = buildCarriedItem(record, listed, undefined);
+      const base = { ...carried, startedAt };
+      const show = (id: string, results: readonly ItemResult[]): void => {
+        found.replayed.set(id, toItems({ ...base, wallMs: Date.now() - startedAt }, results));
+        publish();
+      };
+      const { replay, results } = await run({ ...startItem(`replay/${listed.id}`, show), store: database });
+      // Only the merge of all shards is remembered.
+      if (shard === null) rememberReplay(new FailureList(database), listed, replay, code, memory.earlier);
+      record = { ...record, replays: [...(record.replays ?? []), replay] };
+      if (results[0] === undefined) publish();
+      else show(results[0].id, results);
     },
   };
 
@@ -198,13 +208,15 @@ export async function executeNightlyRun(plan: NightlyPlan, options: NightlyRunOp
   for (const discovery of options.discoveries ?? [])
     if (listDiscoveryFailures(discovery).length > 0) await listDiscoveryFinds(discovery, plan, tracker);
   if (memory.open.length > 0)
-    await withRunner({}, (runner) => runReplays(plan, tracker, { ...options, ...memory, known, runner, code }));
+    await withRunner({}, (runner) => runReplays(plan, tracker, { ...options, ...memory, source, runner, code }));
   await (options.remote
     ? runRemotely(plan, tracker, signal, options.remote)
     : withRunner({}, (runner) => runLocally(plan, tracker, signal, runner)));
-  for (const item of buildMissedFaultItems(plan, [...items.values()])) items.set(item.id, item);
-  replayItems.push(...carryOpenFailures(record, memory.open, known, options.paths));
-  publish({ endedAt: Date.now(), interrupted: signal.aborted });
+  publish();
+  for (const item of buildMissedFaultItems(plan, record.items)) items.set(item.id, item);
+  publish({ endedAt: Date.now(), interrupted: signal.aborted }, (carried) =>
+    exportCarriedItems(carried, { store: database, paths }),
+  );
   return record;
 }
 
@@ -214,11 +226,15 @@ function findFolderInRepository(): Pick<NightlyRun, 'folder'> {
   return top === root ? {} : { folder: relativePath(top, root) };
 }
 
-/** A hunt returns its own result and one for each failure. Its own violation is expected if all those failures are. */
-function markExpectedHunt(results: readonly ItemResult[]): readonly ItemResult[] {
-  const finds = selectCountedItems(results);
-  const isExpected = finds.length > 0 && finds.every((find) => find.isExpected);
-  return isExpected ? results.map((result) => ({ ...result, isExpected })) : results;
+/** A trial's further failure needs no item if the run lists it already. */
+function withoutRepeatedFailures(items: readonly NightlyItem[]): NightlyItem[] {
+  const listed = new Set<string | undefined>();
+  return items.filter(({ id, fingerprint, kind }) => {
+    const isFurther = id.endsWith(`/${fingerprint?.id}`) && (kind !== 'replay' || id !== `replay/${fingerprint?.id}`);
+    const isRepeated = isFurther && listed.has(fingerprint?.id);
+    listed.add(fingerprint?.id);
+    return !isRepeated;
+  });
 }
 
 /** Tracks the remaining time, and updates the run's record as items start and end. */
@@ -231,7 +247,12 @@ interface RunTracker {
   skip(item: PlanItem, reason: string): void;
   begin(item: PlanItem): Omit<ItemOptions, 'budgetMs' | 'limitMs'>;
   end(item: PlanItem, results: readonly ItemResult[], wallMs: number): void;
-  recordReplay(failure: FailureHistory, replayed: FailureReplayResult, wallMs: number): void;
+  replay(
+    listed: ListedFailure,
+    run: (
+      options: Omit<ItemOptions, 'budgetMs' | 'limitMs'> & Pick<ItemContext, 'store'>,
+    ) => Promise<FailureReplayResult>,
+  ): Promise<void>;
 }
 
 const isHunt = ({ kind }: Pick<NightlyItem, 'kind'>): boolean => kind === 'hunt';
@@ -243,7 +264,7 @@ async function listDiscoveryFinds(
   tracker: RunTracker,
 ): Promise<void> {
   const item = buildDiscoveryItem(discovery);
-  const options = { ...tracker.begin(item), definitions, budgetMs: 0, limitMs: 0 };
+  const options = { ...tracker.begin(item), definitions, budgetMs: 0, limitMs: Math.max(0, tracker.budget.leftMs) / 2 };
   const store = openResultsDatabase(options.paths.store, 'write');
   const keeping = withRunner({}, (runner) => keepDiscoveryFinds(discovery, { ...options, store, runner }));
   tracker.end(item, await keeping.finally(() => store.close()), 0);
@@ -256,25 +277,31 @@ const EXPECTED_SHARE = 0.25;
 
 /** Replays are not part of the plan, which must be the same on machines with different results databases. */
 async function runReplays(
-  { definitions, date }: NightlyPlan,
+  { definitions, items }: NightlyPlan,
   tracker: RunTracker,
-  options: NightlyRunOptions & FailureMemory & Pick<ItemContext, 'runner' | 'known'> & { readonly code: TestedCode },
+  options: NightlyRunOptions & FailureMemory & Pick<ItemContext, 'runner' | 'source'> & { readonly code: TestedCode },
 ): Promise<void> {
-  const { runner, remote, paths, known, code } = options;
+  const { runner, remote, source, code } = options;
   if (remote !== undefined) runner.runExclusively = remote.runExclusively;
   const { budget } = tracker;
   // Nobody knows yet how many workers will share the planned items.
   const reservedMs = remote === undefined ? budget.leftMs - budget.replayMs : budget.leftMs / 2;
-  const database = openResultsDatabase(paths.store, 'write');
+  const stores = items.flatMap((item) => (item.kind === 'trial' || item.kind === 'hunt' ? itemTargetOf(item) : []));
+  const [onlyStore, ...others] = new Map(
+    stores.map(({ system, options }) => {
+      const store = system === 'maelstrom' ? { node: String(options?.node) } : { system };
+      return [JSON.stringify(store), store];
+    }),
+  ).values();
   const context = {
-    ...options,
-    store: database,
+    runner,
+    code,
     definitions,
     config: options.config ?? undefined,
-    paths: { ...paths, date },
+    ...(others.length === 0 && { onlyStore }),
   };
-  const turnOf = (failure: FailureHistory): number => {
-    if (known?.excuses([failure.fingerprint])) return TURNS.expected;
+  const turnOf = (failure: ListedFailure): number => {
+    if (source.expected?.has(failure.id)) return TURNS.expected;
     return hasFailedOn(failure, code) ? TURNS.unfixed : TURNS.mayClose;
   };
   const open = options.open.toSorted((a, b) => turnOf(a) - turnOf(b));
@@ -283,18 +310,10 @@ async function runReplays(
     const sharers = open.slice(index).filter((other) => turnOf(other) === turn).length;
     // On the code that failed, no number of replays could close an expected failure, so it gets only one.
     const share = turn !== TURNS.expected ? 1 : hasFailedOn(failure, code) ? 0 : EXPECTED_SHARE;
-    const { leftMs } = budget;
-    const limitMs = leftMs - reservedMs;
-    const onProgress = (text: string): void => options.onProgress({ id: `replay/${failure.fingerprint.id}` }, text);
-    const replayed = await replayFailure(failure, {
-      ...context,
-      onProgress,
-      limitMs,
-      budgetMs: (limitMs * share) / sharers,
-    });
-    tracker.recordReplay(failure, replayed, Math.round(leftMs - budget.leftMs));
+    const limitMs = budget.leftMs - reservedMs;
+    const limits = { limitMs, budgetMs: (limitMs * share) / sharers };
+    await tracker.replay(failure, (item) => replayFailure(failure, { ...item, ...context, ...limits }));
   }
-  database.close();
 }
 
 async function runLocally(

@@ -10,9 +10,9 @@ import { InputError } from '../../trial/input-error.ts';
 import { systemOf } from '../../trial/spec/definitions.ts';
 import { parseSpec } from '../../trial/spec/spec.ts';
 import { traitsOf } from '../../world/traits.ts';
+import { hashOf } from '../hash.ts';
 import { computeRoomMs, sumEstimatesMs, type TimeLeft } from './budget.ts';
 import { requireUniqueIds, SEED_LIMIT, SLACK_MS } from './build-items.ts';
-import { hashOf } from './hash.ts';
 import { estimateTrialMs, longestRealMs, type MatrixCell } from './matrix.ts';
 import type { TrialItem } from './plan-item.ts';
 

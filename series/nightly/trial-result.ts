@@ -9,25 +9,25 @@ import { join } from 'node:path';
 import { showsNoEffect } from '../../diagnosis/faults/nearby.ts';
 import { writeBundle } from '../../history/bundle/bundle.ts';
 import { namesOfFault } from '../../history/fault-names.ts';
-import type { Measurements, NightlyItem } from '../../history/store/nightly-run.ts';
+import type { Measurements } from '../../history/store/nightly-run.ts';
 import type { ResultsDatabase } from '../../history/store/results-database.ts';
+import type { TrialRow } from '../../history/store/stored-trial.ts';
 import { DEFAULT_OUT } from '../../reports/nightly/default-out.ts';
 import { computeChartSeries } from '../../reports/trial/page-data/series.ts';
 import { renderReport } from '../../reports/trial/report.ts';
-import { BRIEF_STEPS_MAX, formatShrunkSteps } from '../../reports/trial/script-steps.ts';
-import { summarizeAnomaly, summarizeVerdict } from '../../reports/trial/sentence/short-verdict.ts';
 import { describeTrialVerdict } from '../../reports/trial/sentence/verdict.ts';
 import type { TrialData } from '../../reports/trial/trial-data.ts';
 import { quoteForUserShell } from '../../runtime/shell-quoting.ts';
 import { formatNextStep } from '../../trial/next-step.ts';
 import { openProject, targetsOf } from '../../trial/project/project.ts';
+import type { UserFileRecord } from '../../trial/spec/definitions.ts';
 import { filesOf, type WithDefinitions } from '../../trial/spec/definitions.ts';
 import { parseStoredVerdict } from '../../trial/stored.ts';
 import { loadTrialData } from '../../trial/trial-report.ts';
 import { markBypassedFaults } from '../../trial/verdict/gaps.ts';
 import { traitsOf } from '../../world/traits.ts';
+import type { Failure } from '../failure/failure.ts';
 import type { HuntTarget } from '../hunt/target.ts';
-import { examineTrial } from '../identity/examine.ts';
 import { fingerprintOf } from '../identity/fingerprint.ts';
 import type { KeptTrial } from '../import-bundle.ts';
 import type { ItemResult, OutputPaths } from './item.ts';
@@ -43,70 +43,58 @@ export interface ItemNames {
   readonly again: string | null;
 }
 
-/** Writes the trial's report to the nightly run's directory, bundles the trial if it failed, and returns its result. */
+export interface ExportContext extends WithDefinitions {
+  readonly store: ResultsDatabase;
+  readonly paths: OutputPaths;
+}
+
+/**
+ * Writes the trial's report to the nightly run's directory, bundles the trial if it did not pass, and returns its
+ * result. The bundle carries `failure`.
+ */
 export function exportTrialResult(
   { id, title, again: rerunCommand }: ItemNames,
   trial: KeptTrial,
-  {
-    store: database,
-    paths,
-    definitions,
-  }: { readonly store: ResultsDatabase; readonly paths: OutputPaths } & WithDefinitions,
+  { store: database, paths, definitions }: ExportContext,
+  failure?: Failure,
 ): ItemResult {
   const file = fileNameOf(id);
   const verdict = parseStoredVerdict(database.getTrial(trial.id));
   const failed = verdict.outcome !== 'pass';
-  const bundle = failed ? exportBundle(database, trial.id, paths, file) : null;
+  const bundle = failed ? exportBundle(database, trial.id, paths, file, failure) : null;
   const data = loadTrialData(database, trial.id, bundle && `${DEFAULT_OUT}/${bundle}`);
-  const fileFlags = buildFileFlags({ ...(data.trial.spec as HuntTarget), definitions });
-  const { symptoms, notes } = collectAllSymptoms(data, { definitions });
+  const fileFlags = buildFileFlags(filesOf({ ...(data.trial.spec as HuntTarget), definitions }));
+  const shown = bundle === null ? withRerunCommand(data, rerunCommand) : withFileFlags(data, fileFlags);
   return {
     id,
     title,
     outcome: verdict.outcome,
-    sentence: [describeTrialVerdict(data), ...notes].join(' ').slice(0, SENTENCE_CHARS_MAX),
-    fingerprint: symptoms[0] ?? fingerprintOf(verdict, { system: data.trial.system }),
-    ...(symptoms.length > 0 && {
-      symptoms,
-      finding: buildFinding(data),
-      faultsBeforeFailure: listFaultsBeforeFailure(data),
-    }),
+    sentence: describeTrialVerdict(data).slice(0, SENTENCE_CHARS_MAX),
+    fingerprint: fingerprintOf(verdict, { system: data.trial.system }),
+    ...(verdict.outcome === 'violation' && { faultsBeforeFailure: listFaultsBeforeFailure(data) }),
     ...(failed && exportNodeOutput(database, trial.id, paths.out, `reports/${file}`)),
     trial: trial.id,
     seed: data.trial.seed,
-    report:
-      trial.reportPath === null
-        ? null
-        : exportReport(
-            bundle === null
-              ? withRerunCommand(data, rerunCommand)
-              : withFileFlags(data, fileFlags.map((flag) => ` ${quoteForUserShell(flag)}`).join('')),
-            paths,
-            file,
-          ),
+    report: trial.reportPath === null ? null : exportReport(shown, paths, file),
     bundle,
     again: bundle === null ? rerunCommand : formatNextStep('found', bundle, ...fileFlags),
     measures: computeMeasures(data),
   };
 }
 
-/** Exports the trial of an earlier run's item again, as the item `id`. It needs none of the user's files. */
-export function exportEarlierTrial(
-  id: string,
-  earlier: NightlyItem & { readonly trial: string },
-  { store: database, paths }: { readonly store: ResultsDatabase; readonly paths: OutputPaths },
-): Pick<NightlyItem, 'trial' | 'report' | 'bundle' | 'again' | 'log' | 'nodeFiles'> {
-  const { trial } = earlier;
+/** Exports the trial of an open failure again, as the item `id`. It needs none of the user's files. */
+export function exportEarlierTrial(id: string, trial: TrialRow, failure: Failure, { store, paths }: ExportContext) {
   const file = fileNameOf(id);
-  const bundle = exportBundle(database, trial, paths, file);
-  const data = loadTrialData(database, trial, `${DEFAULT_OUT}/${bundle}`);
-  const [, fileFlags = ''] = earlier.again?.split(formatNextStep('found', earlier.bundle ?? '')) ?? [];
+  const bundle = exportBundle(store, trial.id, paths, file, failure);
+  const data = loadTrialData(store, trial.id, `${DEFAULT_OUT}/${bundle}`);
+  const fileFlags = buildFileFlags((trial.provenance.files ?? []) as readonly NamedFile[]);
   return {
-    ...exportNodeOutput(database, trial, paths.out, `reports/${file}`),
-    trial,
+    ...exportNodeOutput(store, trial.id, paths.out, `reports/${file}`),
+    trial: trial.id,
+    seed: trial.seed,
     report: exportReport(withFileFlags(data, fileFlags), paths, file),
     bundle,
-    again: formatNextStep('found', bundle) + fileFlags,
+    again: formatNextStep('found', bundle, ...fileFlags),
   };
 }
 
@@ -116,34 +104,20 @@ export function listFaultsBeforeFailure({ faults, verdict }: TrialData): string[
   return [...new Set(struck.flatMap(namesOfFault))];
 }
 
-function buildFinding(data: TrialData): ItemResult['finding'] {
-  const { title, sentence } = summarizeVerdict(data);
-  const steps = formatShrunkSteps(data, BRIEF_STEPS_MAX);
-  return { name: title ?? undefined, headline: sentence.slice(0, SENTENCE_CHARS_MAX), steps };
-}
-
-/** `notes` has a sentence for each symptom that the trial's report does not show. */
-function collectAllSymptoms(data: TrialData, { definitions }: WithDefinitions) {
-  const all = examineTrial({ definitions }, data);
-  const further = all.slice(1).filter(({ example }) => example === null || !data.verdict.anomalies.includes(example));
-  return {
-    symptoms: all.map(({ fingerprint }) => fingerprint),
-    notes: further.map(({ example }) =>
-      example === null
-        ? 'Not every other answer could be examined.'
-        : `Also: ${summarizeAnomaly(data, example).sentence}`,
-    ),
-  };
-}
-
 /** Converts an item's ID to a name that is safe for file systems and shells. */
 export function fileNameOf(id: string): string {
   return id.replace(/[^\w+.-]+/g, '-').slice(0, 150);
 }
 
-function exportBundle(database: ResultsDatabase, id: string, paths: OutputPaths, file: string): string {
+function exportBundle(
+  database: ResultsDatabase,
+  id: string,
+  paths: OutputPaths,
+  file: string,
+  failure?: Failure,
+): string {
   mkdirSync(join(paths.out, 'bundles'), { recursive: true });
-  writeBundle(database, id, join(paths.out, 'bundles', `${file}.ordeal`));
+  writeBundle(database, id, join(paths.out, 'bundles', `${file}.ordeal`), failure);
   return `bundles/${file}.ordeal`;
 }
 
@@ -162,19 +136,19 @@ function withRerunCommand(data: TrialData, command: string | null): TrialData {
   };
 }
 
+type NamedFile = Pick<UserFileRecord, 'role' | 'name'>;
+
 /**
  * A bundle is not allowed to load code by itself. Returns the flags that name the user's files which the configuration
  * does not list.
  */
-function buildFileFlags(spec: HuntTarget): string[] {
-  const files = filesOf(spec);
+function buildFileFlags(files: readonly NamedFile[]): string[] {
   const listed = files.length === 0 ? [] : targetsOf(openProject().config);
   return files.flatMap(({ role, name }) => (listed.some((target) => target[role] === name) ? [] : [`--${role}`, name]));
 }
 
-/** `flags` begins with a space, unless it is empty. */
-function withFileFlags(data: TrialData, flags: string): TrialData {
-  if (data.trial.provenance.files === undefined) return data;
+function withFileFlags(data: TrialData, fileFlags: readonly string[]): TrialData {
+  const flags = fileFlags.map((flag) => ` ${quoteForUserShell(flag)}`).join('');
   const commands = data.repeat.map((entry) => ({
     ...entry,
     command: entry.command + flags,

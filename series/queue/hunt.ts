@@ -89,6 +89,7 @@ const TRIALS_PER_SEED_MAX = 20;
 const findingSchema = z.object({
   oracle: oracleSchema.nullable(),
   symptoms: z.array(identitySchema).optional(),
+  fingerprint: fingerprintSchema.optional(),
   fingerprints: z.array(fingerprintSchema).optional(),
   summary: z.string(),
 });

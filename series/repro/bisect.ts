@@ -4,10 +4,10 @@ import type { ResultsDatabase } from '../../history/store/results-database.ts';
 import type { LoadedTrial } from '../../trial/project/recorded.ts';
 import { traitsOf } from '../../world/traits.ts';
 import { describeFailure } from '../describe-failure.ts';
+import { readRecordedFailure, saveFailureRate } from '../failure/stored.ts';
 import { planTries } from './certainty.ts';
 import { completeStoredRate } from './measure-rate.ts';
 import type { ProgressListener } from './progress.ts';
-import { readRecordedFailure, saveFailureRate } from './recorded-failure.ts';
 import { decideRecurrence, type RecurrenceOptions } from './recurrence.ts';
 import { isCodeUnchanged } from './unchanged-code.ts';
 
@@ -17,8 +17,6 @@ export interface BisectVerdict {
 }
 
 interface BisectOptions extends Pick<RecurrenceOptions, 'runner' | 'signal' | 'atOnce'> {
-  /** The file that the trial came from. */
-  readonly bundle: string | undefined;
   readonly tries: number | undefined;
   readonly onProgress: ProgressListener;
 }
@@ -28,9 +26,9 @@ const VERDICTS = { recurs: 'bad', gone: 'good', undecided: 'skip' } as const;
 export async function runBisectStep(
   database: ResultsDatabase,
   { trial, changes }: LoadedTrial,
-  { bundle, tries, ...options }: BisectOptions,
+  { tries, ...options }: BisectOptions,
 ): Promise<BisectVerdict> {
-  const failure = readRecordedFailure(database, trial, bundle);
+  const failure = readRecordedFailure(database, trial);
   const { answer, isClean, outcome, why, recorded, decisiveRun } = await decideRecurrence(failure, {
     ...options,
     ...(tries === undefined ? planTries(failure, 'high') : { tries }),

@@ -7,8 +7,8 @@ import type { ResultsDatabase } from '../../history/store/results-database.ts';
 import { parseStoredVerdict } from '../../trial/stored.ts';
 import { listedTitle, writeReport } from '../../trial/trial-report.ts';
 import { oracleOf } from '../../trial/verdict/oracle.ts';
+import { readSymptoms } from '../failure/stored.ts';
 import { opensWithFailure } from '../identity/compare.ts';
-import { readSymptoms } from './recorded-failure.ts';
 
 /** Gives a shrunk trial or a rerun the name of its original, if both reports open with the same failure. */
 export function keepAnomalyName(database: ResultsDatabase, id: string, originalId: string): void {

@@ -8,11 +8,12 @@ import type { ResultsDatabase } from '../../history/store/results-database.ts';
 import type { TrialRow } from '../../history/store/stored-trial.ts';
 import { pluralize } from '../../runtime/text.ts';
 import { traitsOf } from '../../world/traits.ts';
+import type { RecordedFailure } from '../failure/failure.ts';
+import { saveFailureRate } from '../failure/stored.ts';
 import { runsSlowly } from '../slow-trials.ts';
 import { type FailureRate, limitsOf, planTries, sumRates } from './certainty.ts';
 import { buildNeighbourSpec } from './neighbours.ts';
 import type { ProgressListener } from './progress.ts';
-import { type RecordedFailure, saveFailureRate } from './recorded-failure.ts';
 import { type RepeatOptions, type RepeatResult, repeatTrial } from './repeat-trial.ts';
 
 /** Measuring ends after this many failures or runs. */
@@ -21,7 +22,7 @@ const LIMITS = {
   quick: { failures: 10, runs: 300 },
 };
 const STAGE = 'measuring the failure rate';
-const NO_RUNS: FailureRate = { same: 0, tries: 0 };
+export const NO_RUNS: FailureRate = { same: 0, tries: 0 };
 
 type RateOptions = Pick<RepeatOptions, 'runner' | 'signal' | 'budgetMs' | 'atOnce' | 'onTry' | 'failFast'>;
 

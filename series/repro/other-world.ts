@@ -15,10 +15,10 @@ import { parseSpec } from '../../trial/spec/spec.ts';
 import { parseStoredSpec, parseStoredVerdict } from '../../trial/stored.ts';
 import { isSameOracle, type Oracle, oracleOfAnomaly } from '../../trial/verdict/oracle.ts';
 import { Calibration } from '../confirm/calibration.ts';
+import { readSymptoms } from '../failure/stored.ts';
 import { isSameFailure } from '../identity/compare.ts';
 import type { Runner } from '../runner.ts';
 import { restoreLoad } from './neighbours.ts';
-import { readSymptoms } from './recorded-failure.ts';
 import {
   planReplay,
   type ReplayOptions,

@@ -18,13 +18,13 @@ import { trialTraits } from '../../trial/spec/traits.ts';
 import { traitsOf } from '../../world/traits.ts';
 import { describeFailure } from '../describe-failure.ts';
 import { whyInconclusive, withoutIgnored } from '../evidence.ts';
+import type { RecordedFailure } from '../failure/failure.ts';
 import { isSameFailure } from '../identity/compare.ts';
 import type { TrialSummary } from '../summary.ts';
 import { Tally } from '../tally.ts';
 import { countOriginalRuns, countRuns, describeCertainty, limitsOf, type TryPlan } from './certainty.ts';
 import { buildNeighbourSpec, fitSpecToFailover, measureTimeScale } from './neighbours.ts';
 import { type ProgressListener, reportTries } from './progress.ts';
-import type { RecordedFailure } from './recorded-failure.ts';
 import { type RepeatOptions, type RepeatResult, repeatTrial, storeDecisiveRun } from './repeat-trial.ts';
 import { SiteHunt } from './sites/site-hunt.ts';
 

@@ -17,6 +17,7 @@ import type { CompleteSpec } from '../../trial/spec/schema.ts';
 import { trialTraits } from '../../trial/spec/traits.ts';
 import { findDifferingOperation } from '../../trial/verdict/rejudge.ts';
 import { traitsOf } from '../../world/traits.ts';
+import type { RecordedFailure } from '../failure/failure.ts';
 import type { Runner } from '../runner.ts';
 import { copyMissingStacks } from '../stacks/copy-stacks.ts';
 import type { TrialSummary } from '../summary.ts';
@@ -31,7 +32,6 @@ import {
 import { completeStoredRate } from './measure-rate.ts';
 import { findMismatch, hasDrifted, type MismatchContext, mayHaveChanged, type TrialToReproduce } from './mismatch.ts';
 import { type ProgressListener, reportTries } from './progress.ts';
-import type { RecordedFailure } from './recorded-failure.ts';
 import { decideRecurrence, type Recurrence, type RerunStage } from './recurrence.ts';
 import { type RepeatResult, repeatTrial } from './repeat-trial.ts';
 import { buildRerunSpec } from './rerun-spec.ts';

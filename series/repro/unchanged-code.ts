@@ -2,7 +2,7 @@
 
 import { isCommit } from '../../reports/nightly/failure-history.ts';
 import { hasTrackedEditSince, hasUntrackedEditSince, isBuiltProgram } from '../../trial/project/bisection.ts';
-import type { LoadedTrial } from '../../trial/project/recorded.ts';
+import type { LoadedTrial, RecordedSpec } from '../../trial/project/recorded.ts';
 import { currentCommit, testedCommit } from '../../trial/provenance.ts';
 import { systemOf } from '../../trial/spec/definitions.ts';
 import { parseStoredSpec } from '../../trial/stored.ts';
@@ -21,7 +21,7 @@ export function isCodeUnchanged(loaded: LoadedTrial): boolean {
 }
 
 /** Whether the trial's own files or options have changed, which its commit may not show. */
-export function hasChangedFiles({ trial, changes }: LoadedTrial): boolean {
+export function hasChangedFiles({ trial, changes }: LoadedTrial<RecordedSpec>): boolean {
   const files = trial.definitions?.files ?? [];
   // Two builds of one commit may give different programs.
   const isNodeBuilt = files.some((file) => file.role === 'node' && isBuiltProgram(file));

@@ -12,12 +12,12 @@ import { buildRerunSpec } from '../repro/rerun-spec.ts';
 import { Tally } from '../tally.ts';
 import { type ProcessShrinkResult, shrinkByRerunning } from './processes/shrink.ts';
 import { sizeOfStored, type TrialSize } from './size.ts';
-import { type StoredShrink, type StoreOptions, shrinkAndStore, withNearbyRate } from './store-shrunk.ts';
+import type { SimulatedShrinking } from './store-shrunk.ts';
+import { type StoreOptions, shrinkAndStore } from './store-shrunk.ts';
 
 /** What was not tried is null. */
-export interface WorldResults {
+export interface WorldResults extends SimulatedShrinking {
   readonly search: ReplayResult | null;
-  readonly simulated: StoredShrink | null;
   /** It has a trial only if that is smaller than the simulated one. */
   readonly processes: ProcessShrinkResult | null;
 }
@@ -43,8 +43,7 @@ export async function shrinkInBothWorlds(trial: TrialRow, options: WorldOptions)
     : await moveIntoSimulator(trial, options, deadline);
   const isDone = skipsProcesses || signal.aborted || isTiny(simulated?.after);
   const processes = isDone ? null : await shrinkByRerunning(database, trial, withTimeLeft(), simulated?.after);
-  if (simulated === null || processes?.found) return { search, simulated, processes };
-  return { search, simulated: await withNearbyRate(simulated, withTimeLeft()), processes };
+  return { search, simulated, processes };
 }
 
 /** Replays the faults in the simulator over many seeds, and shrinks a trial that fails in the same way. */
@@ -78,8 +77,8 @@ async function moveIntoSimulator(trial: TrialRow, options: WorldOptions, deadlin
       onProgress?.(text, size);
     },
   });
-  if (result !== null && !('problem' in result)) return { search, simulated: { ...result, before } };
+  if (result.simulated !== null) return { search, simulated: { ...result.simulated, before } };
   const problem =
-    result?.problem ?? (signal.aborted ? 'interrupted' : 'a trial failed there, but not when it ran again');
+    result.problem ?? (signal.aborted ? 'interrupted' : 'a trial failed there, but not when it ran again');
   return { search: { ...search, problem }, simulated: null };
 }

@@ -14,6 +14,8 @@ import { carryBlame, type Experiment, findNeededFaults } from './blame/experimen
 import { type SearchEnd, searchSmallest } from './search.ts';
 import { chooseFailure, createSimulatedTest, judgeRerun, type Reproduce } from './simulated-test.ts';
 import { sizeOf, type TrialSize } from './size.ts';
+import type { TryRun } from './try-run.ts';
+import { createTryRun } from './try-run.ts';
 
 export interface ShrinkOptions extends FailureSignature {
   readonly oracle: Oracle;
@@ -39,6 +41,8 @@ export interface ShrinkResult extends SearchEnd {
 }
 
 export interface SpecShrinkOptions extends ShrinkOptions {
+  /** Remembers the runs of earlier stages. */
+  readonly tryRun?: TryRun;
   /** A run of the spec that was just made. It may save the first run. */
   readonly failed?: TrialSummary | undefined;
   /** The search goes on from this, if its first steps have run already. */
@@ -59,8 +63,9 @@ const stackOf = (trial: FailureSignature | null): number | undefined => trial?.s
 /** Returns null if the spec itself does not show the given failure, or its run was stopped. */
 export async function shrinkSpec(spec: CompleteSpec, options: SpecShrinkOptions): Promise<ShrinkResult | null> {
   const { runner, failed, tally = new Tally(), signal = new AbortController().signal, handOver = signal } = options;
+  const { tryRun = createTryRun(runner) } = options;
   const run = (trialSpec: CompleteSpec, stop: AbortSignal, examines = false) =>
-    runner.run(trialSpec, { purpose: 'shrinking', tally, signal: stop, withExecution: true, examines });
+    tryRun(trialSpec, { tally, signal: stop, examines });
   const startedAt = performance.now();
   const firstRunEnds = limitFirstRun(spec, options.budgetMs, signal);
   const first = failed?.frozen || failed?.execution ? failed : await run(spec, firstRunEnds);

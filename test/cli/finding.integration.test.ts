@@ -11,7 +11,6 @@ import {
 } from '../../cli/hunt/output.ts';
 import { openResultsDatabase } from '../../history/store/results-database.ts';
 import { readCorpus } from '../../series/corpus/corpus.ts';
-import { storeFind, tryStoreFind } from '../../series/finds/kept-find.ts';
 import { createHostedHunt } from '../../series/hunt/hunt.ts';
 import { HuntTally } from '../../series/hunt/hunt-tally.ts';
 import { sharedRunner } from '../series/shared-runner.ts';

@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it, vi } from 'vitest';
 import type { Json } from '../../history/operation.ts';
 import { openResultsDatabase } from '../../history/store/results-database.ts';
-import { readRecordedFailure } from '../../series/repro/recorded-failure.ts';
+import { readRecordedFailure } from '../../series/failure/stored.ts';
 import { shrinkInBothWorlds } from '../../series/shrink/both-worlds.ts';
 import { Tally } from '../../series/tally.ts';
 import { runTrial } from '../../trial/run.ts';

@@ -6,7 +6,6 @@ import { diagnose, diagnoseAnomaly } from '../../diagnosis/diagnose.ts';
 import { buildRecord } from '../../diagnosis/record.ts';
 import type { Json, Operation } from '../../history/operation.ts';
 import { examineTrial } from '../../series/identity/examine.ts';
-import { KnownFailures } from '../../series/nightly/failures/known-failures.ts';
 import { operation, read, trialWith } from '../reports/records.ts';
 
 /** n2 serves the second write late. */

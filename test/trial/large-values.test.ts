@@ -4,7 +4,6 @@ import { expect, it } from 'vitest';
 import { MS } from '../../history/time-units.ts';
 import { describeShapes } from '../../reports/trial/sentence/shapes.ts';
 import { withScratchDatabase } from '../../series/executors/stored-run.ts';
-import { KnownFailures } from '../../series/nightly/failures/known-failures.ts';
 import { selectPreflightFields } from '../../series/profile/preflight.ts';
 import { withRunner } from '../../series/runner.ts';
 import { Tally } from '../../series/tally.ts';

@@ -10,7 +10,7 @@ import type { Json } from '../../history/operation.ts';
 import { type ReproCount, readReproCounts, saveReproCount } from '../../history/store/repro-counts.ts';
 import { openResultsDatabase, type ResultsDatabase } from '../../history/store/results-database.ts';
 import { renderReport } from '../../reports/trial/report.ts';
-import { saveFailureRate } from '../../series/repro/recorded-failure.ts';
+import { saveFailureRate } from '../../series/failure/stored.ts';
 import type { TrialSummary } from '../../series/summary.ts';
 import { formatCheckCommand } from '../../trial/imported/check-command-line.ts';
 import { collectProvenance } from '../../trial/provenance.ts';

@@ -53,19 +53,22 @@ const filesSchema = z.array(
 /** The flag with which the running command permits a file. */
 export type FlagForRole = (role: FileRole) => string;
 
-export interface LoadedTrial {
+/** What it takes to run a trial again. */
+export type RecordedSpec = Pick<TrialRow, 'id' | 'spec' | 'system' | 'workload' | 'provenance' | 'startedAt'>;
+
+export interface LoadedTrial<Trial = TrialRow> {
   /** Its spec names the files that were loaded. */
-  readonly trial: TrialToJudge;
+  readonly trial: Trial & Omit<TrialToJudge, keyof TrialRow>;
   /** Each file, option or date that differs from the record. */
   readonly changes: readonly { readonly of: FileRole | 'option' | 'date'; readonly text: string }[];
 }
 
 /** Loads the files that a stored trial needs. Flags replace the recorded names. Throws InputError. */
-export async function loadTrial(
+export async function loadTrial<Trial extends RecordedSpec>(
   database: { readonly directory: string },
-  trial: TrialRow,
+  trial: Trial,
   flags: ProjectFlags = {},
-): Promise<LoadedTrial> {
+): Promise<LoadedTrial<Trial>> {
   const recorded = namesSchema.safeParse(trial.spec).data;
   const isImported = isImportedHistory(trial);
   if (recorded === undefined || (recorded.system === undefined && !isImported)) return { trial, changes: [] };

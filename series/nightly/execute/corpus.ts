@@ -7,33 +7,42 @@
 import { encodeGaps } from '../../../history/gaps/gap.ts';
 import { because } from '../../../history/reasons/reason.ts';
 import { type CheckedEntry, checkEntry } from '../../corpus/check-entry.ts';
+import { createExcuseTest } from '../../failure/grouping.ts';
+import { isSameFailure } from '../../identity/compare.ts';
 import { fingerprintOfReason } from '../../identity/fingerprint.ts';
 import { buildBareResult, type ItemContext, type ItemResult } from '../item.ts';
 import type { CorpusItem } from '../plan-item.ts';
 import { exportTrialResult } from '../trial-result.ts';
-import { exportRerunResult } from './rerun-result.ts';
+import { investigateItem } from './investigate-item.ts';
 
-export async function runCorpusItem(item: CorpusItem, context: ItemContext): Promise<ItemResult> {
+export async function runCorpusItem(item: CorpusItem, context: ItemContext): Promise<ItemResult[]> {
   const { regression, part: tryRange } = item;
-  const isExcused = context.known?.createExcuseTest();
+  const isExcused = createExcuseTest(context.source);
+  const endsAt = performance.now() + context.limitMs;
   const { outcome, sentence, headline, trial, run, gaps }: CheckedEntry =
     'problem' in regression
       ? { outcome: 'broken', sentence: regression.problem, trial: null }
       : await checkEntry(regression, { ...context, part: tryRange, isExcused, store: () => context.store });
-  if (trial !== null) {
-    const names = { ...item, again: null };
-    const result = run
-      ? await exportRerunResult(names, { ...run, stored: trial }, context)
-      : exportTrialResult(names, trial, context);
-    return { ...result, sentence: `${headline ?? sentence.slice(0, 1000)}. ${result.sentence}` };
+  const names = { ...item, again: null };
+  const prefix = (result: ItemResult) => ({
+    ...result,
+    sentence: `${headline ?? sentence.slice(0, 1000)}. ${result.sentence}`,
+  });
+  if (run !== undefined && !('problem' in regression)) {
+    const repeats = isSameFailure(run, regression) ? { rate: regression.rate } : undefined;
+    const fields = { spec: run.spec ?? regression.spec, run, repeats, stages: ['shrink', 'rate'] };
+    return (await investigateItem(names, fields, { ...context, endsAt, studiesUntil: 0 })).results.map(prefix);
   }
+  if (trial !== null) return [prefix(exportTrialResult(names, trial, context))];
   const reason = because('corpus-regressed', { name: regression.name, problem: sentence });
   const fingerprint =
     outcome === 'pass' || context.signal.aborted ? null : fingerprintOfReason(outcome, reason, item.system);
-  return {
-    ...buildBareResult(item, outcome, sentence),
-    ...(gaps && encodeGaps(gaps)),
-    fingerprint,
-    again: 'npx ordeal corpus run',
-  };
+  return [
+    {
+      ...buildBareResult(item, outcome, sentence),
+      ...(gaps && encodeGaps(gaps)),
+      fingerprint,
+      again: 'npx ordeal corpus run',
+    },
+  ];
 }

@@ -1,11 +1,14 @@
 /** Stores the failures of the brief trials that chose a nightly run's workloads. They may not recur. */
 
+import { reasonFor } from '../../../history/reasons/reason.ts';
+import { hashOf } from '../../hash.ts';
+import { fingerprintOfReason } from '../../identity/fingerprint.ts';
 import type { TrialSummary } from '../../summary.ts';
 import type { WorkloadDiscovery } from '../discover-workloads.ts';
-import { hashOf } from '../hash.ts';
 import type { ItemContext, ItemResult } from '../item.ts';
+import { buildBareResult } from '../item.ts';
 import type { HuntItem } from '../plan-item.ts';
-import { keepFind } from './hunt-finds.ts';
+import { HuntFinds } from './hunt-finds.ts';
 
 /** The trials are those that plan a hunt, so the run lists their failures as finds of one. */
 export function buildDiscoveryItem({ system, settings, hunt }: WorkloadDiscovery): HuntItem {
@@ -35,11 +38,16 @@ export const listDiscoveryFailures = ({ tally }: WorkloadDiscovery): TrialSummar
   ...tally.brokenOrUnknown.slice(0, 1),
 ];
 
+/** Failures are published as they are kept. Returns the result of a trial that was only broken or undecided. */
 export async function keepDiscoveryFinds(discovery: WorkloadDiscovery, context: ItemContext): Promise<ItemResult[]> {
   const { hunt, tally } = discovery;
-  const keeping = { ...context, parts: { main: hunt }, tally, serverSeeds: [] };
-  const results: ItemResult[] = [];
-  for (const find of listDiscoveryFailures(discovery))
-    results.push(await keepFind(find, buildDiscoveryItem(discovery), keeping));
-  return results;
+  const item = { ...buildDiscoveryItem(discovery), finds: Infinity };
+  const endsAt = performance.now() + context.limitMs;
+  const finds = new HuntFinds(item, { ...context, parts: { main: hunt }, tally, endsAt, studiesUntil: 0 });
+  await finds.keeper.catchUp();
+  const [problem] = tally.brokenOrUnknown;
+  if (problem === undefined) return [];
+  const { outcome, summary, reasons } = problem;
+  const fingerprint = fingerprintOfReason(outcome, reasons[0] ?? reasonFor(summary), item.system);
+  return [(await finds.keepProblem(problem)) ?? { ...buildBareResult(item, outcome, summary), fingerprint }];
 }

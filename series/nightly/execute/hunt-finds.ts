@@ -1,111 +1,116 @@
-/**
- * Turns each find that a nightly run's hunt stores into a result of its own. A new failure is shrunk. For one that is
- * known from earlier runs, an unshrunk example is enough.
- */
+/** Turns each find that a nightly run's hunt stores into results of its own. */
 
-import { because } from '../../../history/reasons/reason.ts';
-import type { Fingerprint } from '../../../history/store/nightly-run.ts';
-import { formatCount, pluralize } from '../../../runtime/text.ts';
-import { loadTrialData } from '../../../trial/trial-report.ts';
-import type { FindGroup } from '../../finds/groups.ts';
-import { FindKeeper, type KeeperOptions } from '../../finds/keeper.ts';
-import {
-  canBeKept,
-  type KeepOptions,
-  type KeptFind,
-  NOT_REPRODUCED_MESSAGE,
-  type ShrunkFind,
-  shrinkFind,
-  specOf,
-  tryStoreFind,
-} from '../../finds/kept-find.ts';
+import { createExcuseTest } from '../../failure/grouping.ts';
 import { formatSeedRerun } from '../../hunt/hunt.ts';
 import type { HuntTally } from '../../hunt/hunt-tally.ts';
+import type { HuntParts } from '../../hunt/worlds.ts';
 import { huntPartOf, NotRepeatable } from '../../hunt/worlds.ts';
-import { dedupeSymptoms, fingerprintOfReason, symptomsOf } from '../../identity/fingerprint.ts';
+import type { FindGroup } from '../../investigation/groups.ts';
+import type { Find, InvestigationOptions } from '../../investigation/investigate.ts';
+import { FindKeeper } from '../../investigation/keeper.ts';
 import { formatTrialName, isCounted, publicNameOf, purposeOf } from '../../purposes.ts';
 import type { TrialSummary } from '../../summary.ts';
-import { measureFind } from '../failures/measure-find.ts';
-import { buildBareResult, type ItemContext, type ItemResult } from '../item.ts';
+import type { Tally } from '../../tally.ts';
+import { exportFind } from '../find-results.ts';
+import type { ItemResult } from '../item.ts';
 import type { HuntItem } from '../plan-item.ts';
-import { exportTrialResult, type ItemNames } from '../trial-result.ts';
-import { keepCausesShownEarlier, withoutAssumedCauses } from './assumed-causes.ts';
+import type { ItemNames } from '../trial-result.ts';
+import { exportTrialResult } from '../trial-result.ts';
+import type { FailureContext } from './investigate-item.ts';
+import { buildInvestigationOptions, studyFind } from './investigate-item.ts';
 
-/** The most time for shrinking one failure, by the speed of its trials. */
-export const SHRINK_MS = { quick: 20_000, slow: 120_000 };
-
-type KeepContext = ItemContext & KeepOptions & Pick<HuntTally, 'serverSeeds'>;
+type HuntContext = FailureContext & {
+  readonly parts: HuntParts;
+  readonly tally: Tally & Partial<Pick<HuntTally, 'serverSeeds'>>;
+};
 
 export class HuntFinds {
   readonly keeper: FindKeeper;
-  readonly results: ItemResult[] = [];
   /** How many finds showed a new failure, and how many a known one. */
   readonly counts = { new: 0, known: 0 };
   /** Whether a find was not expected, so that the run is red anyway. */
   hasUnexpected = false;
+  #hasExpected = false;
   readonly #item: HuntItem;
-  readonly #context: KeepContext;
-  readonly #shrinkMs: (find: TrialSummary) => number;
+  readonly #context: HuntContext;
+  readonly #options: InvestigationOptions;
   readonly #newGroups = new Set<FindGroup>();
   readonly #listedKinds = new Set<string>();
 
-  constructor(
-    item: HuntItem,
-    context: KeepContext & Pick<KeeperOptions, 'cutoff'>,
-    shrinkMs: (find: TrialSummary) => number,
-  ) {
+  constructor(item: HuntItem, context: HuntContext) {
     this.#item = item;
     this.#context = context;
-    this.#shrinkMs = shrinkMs;
-    const examines = context.known?.expectsAny ?? false;
+    const world = context.parts.onProcesses === undefined ? context.parts.main.world : undefined;
+    this.#options = {
+      ...buildInvestigationOptions((find) => this.#nameFind(find.run as TrialSummary), context),
+      world,
+    };
+    const expectsAny = Boolean(context.source.expected?.size);
     this.keeper = new FindKeeper({
-      ...context,
-      examines,
+      ...this.#options,
+      parts: context.parts,
       // To look like an expected failure is no excuse.
-      isWanted: (find) => examines && !this.#listedKinds.has(kindOfFind(find)),
-      onGrouped: (find, group, kept) => this.#add(find, group, kept),
+      isWanted: (run) => expectsAny && !this.#listedKinds.has(kindOfFind(run)),
+      onGrouped: (find, group) => this.#add(find, group),
       wantsMore: () => [...this.#newGroups].filter(({ finds }) => finds.some(isCounted)).length < item.finds,
-      onRecording: (find) => context.onProgress(`keeping ${formatTrialName(find)}`),
-      onExperimenting: (find) => context.onProgress(`trying which faults ${formatTrialName(find)} needs`),
     });
   }
 
-  async #add(find: TrialSummary, group: FindGroup, kept: KeptFind | Error | null): Promise<void> {
-    const earlier = [...(this.#context.finished ?? []), ...this.results];
-    // A find without a record still has its ids, if it was examined.
-    const isExcusedByIds =
-      !canBeKept(find) && this.#isExpected(keepCausesShownEarlier(find.fingerprints ?? [], earlier));
-    if (kept !== null && !(kept instanceof Error && isExcusedByIds)) {
-      const shrunk = kept === group.example && isCounted(find) ? await this.#shrinkIfNew(kept) : kept;
-      const result = await describeFind(find, shrunk, this.#item, this.#context, earlier);
-      this.results.push(result);
-      if (!this.#isKnown(result.symptoms)) this.#newGroups.add(group);
-      const isExpected = this.#isExpected(result.symptoms);
-      this.hasUnexpected ||= !isExpected;
+  get areAllExpected(): boolean {
+    return this.#hasExpected && !this.hasUnexpected;
+  }
+
+  async #add(grouped: Find, group: FindGroup): Promise<void> {
+    const run = grouped.run as TrialSummary;
+    const { source, studiesUntil, runStartedAt } = this.#context;
+    const notRepeatable = grouped.errors.find((error) => error instanceof NotRepeatable);
+    if (notRepeatable !== undefined) throw notRepeatable;
+    if (grouped.listings.length > 0) {
+      const stages = grouped === group.example && isCounted(run) ? (['shrink', 'rate'] as const) : [];
+      const find = await studyFind(grouped, stages, this.#options, studiesUntil);
+      this.#publish(find);
+      const unexpected = find.listings.filter(({ isExpected }) => !isExpected);
+      if (unexpected.some(({ listed }) => listed.firstSeenAt >= runStartedAt)) this.#newGroups.add(group);
       // Later finds of this kind get no result, so an excuse must hold for all that their summaries list.
-      if (!isExpected || this.#isExpected(find.fingerprints)) this.#listedKinds.add(kindOfFind(find));
+      if (unexpected.length > 0 || createExcuseTest(source)?.(run)) this.#listedKinds.add(kindOfFind(run));
     }
     this.counts[this.#newGroups.has(group) ? 'new' : 'known']++;
   }
 
-  /** Shrinking follows the first anomaly. If that is known, it would lose a new one behind it. */
-  async #shrinkIfNew(kept: KeptFind): Promise<KeptFind> {
-    const { store: database, parts } = this.#context;
-    const { find, trial } = kept;
-    if (this.#isKnown(symptomsOf(loadTrialData(database, trial.id)).slice(0, 1))) return kept;
-    const options = { ...this.#context, definitions: parts.main.target.definitions, shrinkMs: this.#shrinkMs(find) };
-    // The violation stands even if shrinking fails.
-    const result = await shrinkFind(kept, specOf(find, parts), options).catch(() => kept);
-    await measureFind(result, this.#shrinkMs(find), options);
-    return result;
+  /** Stores a trial that was broken or undecided. Only a crash among those is a failure with a result of its own. */
+  async keepProblem(run: TrialSummary): Promise<ItemResult | null> {
+    const find = await this.keeper.keepProblem(run);
+    if (find.listings.length > 0) return this.#publish(find);
+    return find.trial && exportTrialResult(this.#nameFind(run), find.trial, this.#context);
   }
 
-  #isKnown(symptoms: readonly Fingerprint[] = []): boolean {
-    return this.#context.known?.isKnown(symptoms) ?? false;
+  #publish(find: Find): ItemResult | null {
+    const names = this.#nameFind(find.run as TrialSummary);
+    // The hunt's own result already counts this trial's operations.
+    const results = exportFind(names, find, this.#context).map((result) => ({
+      ...result,
+      measures: { ...result.measures, seeds: 0, operations: 0 },
+    }));
+    this.#context.onFound?.(names.id, results);
+    this.hasUnexpected ||= results.some(({ isExpected }) => !isExpected);
+    this.#hasExpected ||= results.some(({ isExpected }) => isExpected);
+    return results[0] ?? null;
   }
 
-  #isExpected(symptoms: readonly Fingerprint[] = []): boolean {
-    return this.#context.known?.excuses(symptoms) ?? false;
+  #nameFind(run: TrialSummary): ItemNames {
+    const { id, seed: firstSeed } = this.#item;
+    const { parts, tally } = this.#context;
+    const { seed, scenario, isBranch } = run;
+    // Planning trials all have the same seed, on every shard, and so do the branches of an aged store.
+    const number = [...tally.finds.keys()].indexOf(run) + 1;
+    const place = isCounted(run)
+      ? `s${seed}${isBranch ? `-${number}` : ''}`
+      : `s${firstSeed}-${publicNameOf(purposeOf(run))}-${number}`;
+    return {
+      id: `${id}/${place}`,
+      title: `found by hunting, ${formatTrialName(run)}${scenario ? `, scenario ${scenario}` : ''}`,
+      again: formatSeedRerun(huntPartOf(parts, run), { serverSeeds: tally.serverSeeds ?? [] }, seed),
+    };
   }
 }
 
@@ -117,75 +122,3 @@ const kindOfFind = ({ fingerprints, symptoms = [], tested }: TrialSummary): stri
       .map((one) => JSON.stringify(one))
       .sort(),
   ]);
-
-/** For a trial that belongs to no group, such as a broken one. */
-export async function keepFind(find: TrialSummary, item: HuntItem, context: KeepContext): Promise<ItemResult> {
-  context.onProgress(`keeping ${formatTrialName(find)}`);
-  return describeFind(find, await tryStoreFind(find, context), item, context);
-}
-
-async function describeFind(
-  find: TrialSummary,
-  keptFind: KeptFind | Error,
-  item: HuntItem,
-  context: KeepContext,
-  earlier?: readonly Pick<ItemResult, 'symptoms'>[],
-): Promise<ItemResult> {
-  const { seed, outcome, summary } = find;
-  // Planning trials all have the same seed, on every shard, so their ids need the hunt's seed and a number.
-  const number = [...context.tally.finds.keys()].indexOf(find) + 1;
-  const names = {
-    id: isCounted(find) ? `${item.id}/s${seed}` : `${item.id}/s${item.seed}-${publicNameOf(purposeOf(find))}-${number}`,
-    title: `found by hunting, ${formatTrialName(find)}${find.scenario ? `, scenario ${find.scenario}` : ''}`,
-    again: formatSeedRerun(huntPartOf(context.parts, find), context, seed),
-  };
-  if (keptFind instanceof Error) {
-    if (keptFind instanceof NotRepeatable) throw keptFind;
-    // The failure is reported even though its trial could not be stored.
-    const fingerprint = fingerprintOfReason(outcome, because('other', { cause: summary }), item.system);
-    return {
-      ...buildBareResult(item, outcome, `${summary} (no record: ${keptFind.message})`),
-      ...names,
-      seed,
-      fingerprint,
-    };
-  }
-  const result = await withoutAssumedCauses(buildFindResult(names, keptFind, context), keptFind, context, earlier);
-  return {
-    ...result,
-    sentence: keptFind.isReproduced ? result.sentence : `${result.sentence} But ${NOT_REPRODUCED_MESSAGE}.`,
-    seed,
-    // The hunt's own result already counts this trial's operations.
-    measures: { ...result.measures, seeds: 0, operations: 0 },
-  };
-}
-
-/**
- * The fingerprint comes from the original trial: a shrunk one may show another anomaly, and depends on the time that
- * was left.
- */
-export function buildFindResult(
-  names: ItemNames,
-  { trial, shrunk }: Pick<KeptFind, 'trial' | 'shrunk'>,
-  context: ItemContext,
-): ItemResult {
-  if (shrunk === null) return exportTrialResult(names, trial, context);
-  const original = exportTrialResult({ ...names, id: `${names.id}-original` }, trial, context);
-  const shrunkResult = exportTrialResult(names, shrunk.trial, context);
-  // Without its stack, the same crash would be listed a second time, under another id.
-  const shrunkSymptoms = shrunkResult.symptoms?.filter(({ isStackUnread }) => !isStackUnread) ?? [];
-  return {
-    ...shrunkResult,
-    sentence: `${shrunkResult.sentence} ${describeShrinking(shrunk)} ${shrunk.scenario?.slice(0, 1000) ?? ''}`.trim(),
-    measures: original.measures,
-    faultsBeforeFailure: original.faultsBeforeFailure,
-    fingerprint: original.fingerprint,
-    symptoms: dedupeSymptoms([...(original.symptoms ?? []), ...shrunkSymptoms]),
-    ...(original.report !== null && { original: original.report }),
-  };
-}
-
-function describeShrinking({ before, after, change }: ShrunkFind): string {
-  const sizes = `Shrunk from ${formatCount(before.operations)} to ${pluralize(after.operations, 'operation')}`;
-  return change === null ? `${sizes}.` : `${sizes}; ${change}.`;
-}

@@ -13,10 +13,12 @@ import { escapeToOneLine } from '../../../runtime/escape-invisible.ts';
 import { pluralize } from '../../../runtime/text.ts';
 import { isAlsoVacuous } from '../../../trial/verdict/sanitizer-reports.ts';
 import { traitsOf } from '../../../world/traits.ts';
-import { canBeKept } from '../../finds/kept-find.ts';
+import { isFailure } from '../../failure/failure.ts';
+import { createExcuseTest } from '../../failure/grouping.ts';
+import { createCutoffSignal, GRACE_MS } from '../../hunt/budget.ts';
 import { runHunt } from '../../hunt/driver.ts';
 import { listHuntGaps } from '../../hunt/gaps.ts';
-import { formatHuntCommand, slowPlanOf } from '../../hunt/hunt.ts';
+import { formatHuntCommand } from '../../hunt/hunt.ts';
 import { HuntTally } from '../../hunt/hunt-tally.ts';
 import { createLocalExecutor } from '../../hunt/seed-executor.ts';
 import { computeSiteCoverage, describeAgeing, describeSiteCoverage } from '../../hunt/servers/site-coverage.ts';
@@ -25,17 +27,17 @@ import {
   describeNotSimulated,
   HARDLY_SERVED_MESSAGE,
   type HuntParts,
-  huntPartOf,
   NO_FAULT_MESSAGE,
   planHuntParts,
 } from '../../hunt/worlds.ts';
 import { fingerprintOfReason } from '../../identity/fingerprint.ts';
+import { OVERTIME_MS } from '../../investigation/investigate.ts';
+import { listUndecidedCrashes } from '../../investigation/keeper.ts';
 import { compareCountedFirst, formatTrialName, isCounted } from '../../purposes.ts';
 import type { TrialSummary } from '../../summary.ts';
-import { HUNG_AFTER_MS } from '../budget.ts';
 import { buildBareResult, type ItemContext, type ItemResult } from '../item.ts';
 import type { HuntItem } from '../plan-item.ts';
-import { HuntFinds, keepFind, SHRINK_MS } from './hunt-finds.ts';
+import { HuntFinds } from './hunt-finds.ts';
 
 /** Fewer seeds than this may all be inconclusive by chance. */
 const TELLING_SEEDS_MIN = 3;
@@ -44,37 +46,32 @@ const CLEANUP_MS = 500;
 
 const LIMIT_NAMES = { time: 'hunt.time' };
 
-/** Returns a result for the hunt itself, followed by one for each failure that it found. */
+/** Returns the hunt's own result. Those of its failures go to `onFound`. */
 export async function runHuntItem(item: HuntItem, context: ItemContext): Promise<ItemResult[]> {
   const { runner, signal } = context;
-  const tally = new HuntTally({ requested: item.asked, isExcused: context.known?.createExcuseTest() });
+  const isExcused = createExcuseTest(context.source);
+  const tally = new HuntTally({ requested: item.asked, isExcused });
   const budgetMs = context.budgetMs - CLEANUP_MS;
-  const leftMs = (): number => Math.max(0, budgetMs - tally.effort.wallMs);
-  const cutoff = abortAfter(budgetMs + HUNG_AFTER_MS);
-  const shrinkingEnds = abortAfter(context.limitMs, signal);
+  const cutoff = createCutoffSignal(budgetMs);
+  const limits = {
+    endsAt: performance.now() + budgetMs + OVERTIME_MS,
+    studiesUntil: performance.now() + context.limitMs,
+  };
   const planned = await planHuntParts(item.hunted, runner, {
     world: item.mayUseBothWorlds ? undefined : item.world,
     bugs: item.bugs,
     timeMs: item.timeMs,
     budgetMs,
     tally,
-    signal: abortAfter(budgetMs + HUNG_AFTER_MS, signal),
+    signal: abortAfter(budgetMs + GRACE_MS, signal),
   });
-  const examines = context.known?.expectsAny;
+  const examines = isExcused && true;
   const parts: HuntParts = {
     ...planned,
     main: { ...planned.main, examines },
     ...(planned.onProcesses && { onProcesses: { ...planned.onProcesses, examines } }),
   };
-  const keepContext = { ...context, parts, tally, serverSeeds: tally.serverSeeds, signal: shrinkingEnds };
-  const shrinkMs = (find: TrialSummary) => (slowPlanOf(huntPartOf(parts, find)) ? SHRINK_MS.slow : SHRINK_MS.quick);
-  const shrinkRoomMs = (): number =>
-    shrinkingEnds.aborted ? 0 : Math.max(leftMs(), context.limitMs - context.budgetMs);
-  // An experiment may decide whether a find is expected, and is then worth as much overtime as a seed.
-  const experimentsEnd = examines ? AbortSignal.any([signal, cutoff]) : shrinkingEnds;
-  const finds = new HuntFinds(item, { ...keepContext, cutoff: experimentsEnd }, (find) =>
-    Math.min(shrinkMs(find), shrinkRoomMs()),
-  );
+  const finds = new HuntFinds(item, { ...context, ...limits, parts, tally });
   let mainSeedCount = 1;
   await runHunt(parts, {
     from: item.seed,
@@ -96,9 +93,11 @@ export async function runHuntItem(item: HuntItem, context: ItemContext): Promise
   });
   await finds.keeper.catchUp();
   tally.interrupted = context.signal.aborted;
-  // Each violation has a result of its own. So the hunt's result is fingerprinted only by a broken or unknown trial, or
+  // Each failure has a result of its own. So the hunt's result is fingerprinted only by a broken or unknown trial, or
   // by a fault that never took effect.
+  for (const crash of listUndecidedCrashes(tally)) await finds.keepProblem(crash);
   const brokenOrUnknown = tally.brokenOrUnknown
+    .filter((trial) => !isFailure(trial))
     // An experiment may have shown that a find which looked expected is not. That find accounts for its reruns.
     .filter((trial) => !finds.hasUnexpected || trial.purpose !== 'shrinking')
     .toSorted(compareCountedFirst);
@@ -115,8 +114,7 @@ export async function runHuntItem(item: HuntItem, context: ItemContext): Promise
   const testedTooLittle = neverEffective.length > 0 || tally.hardlyServed || countVacuous(tally) === tally.trials;
   const isVacuous = finds.counts.known > 0 && finds.counts.new === 0 && testedTooLittle && !tally.interrupted;
   const outcome = problemTrial?.outcome ?? (isVacuous ? 'vacuous' : tally.outcome);
-  const problemResult =
-    problemTrial === undefined || !canBeKept(problemTrial) ? null : await keepFind(problemTrial, item, keepContext);
+  const problemResult = problemTrial && (await finds.keepProblem(problemTrial));
   const [untested] = outcome === 'vacuous' ? neverEffective : [];
   const reason =
     problemTrial?.reasons[0] ?? (untested === undefined ? undefined : because('never-tested', { name: untested }));
@@ -129,6 +127,10 @@ export async function runHuntItem(item: HuntItem, context: ItemContext): Promise
     omissions.push(expecting('items', [['the hunt in the simulator', 'it aims crashes at changes of files']]));
   const huntResult = {
     ...buildBareResult(item, outcome, describeHunt(parts, tally, finds, problemTrial)),
+    ...(finds.areAllExpected &&
+      reason === undefined &&
+      !tally.interrupted &&
+      outcome !== 'vacuous' && { isExpected: true }),
     fingerprint: reason === undefined ? null : fingerprintOfReason(outcome, reason, item.system),
     gaps: textsOf(tally.gaps.shared),
     omissions: textsOf(omissions),
@@ -146,7 +148,7 @@ export async function runHuntItem(item: HuntItem, context: ItemContext): Promise
       virtualNs: traitsOf(parts.main).hasRealTime ? null : virtualNs,
     },
   };
-  return [huntResult, ...finds.results];
+  return [huntResult];
 }
 
 const countVacuous = ({ outcomes, finds }: HuntTally): number =>

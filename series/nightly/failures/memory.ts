@@ -1,63 +1,47 @@
-/**
- * Collects what a nightly run knows about failures before it begins: their histories in earlier runs, the open ones
- * that it must replay, and those that the configuration lists as expected.
- */
+/** Takes from the list of failures what a nightly run must know before it begins. */
 
-import {
-  DEFAULT_LOOKBACK_RUNS,
-  type ExpectedFailure,
-  type NightlyItem,
-  type NightlyRun,
-} from '../../../history/store/nightly-run.ts';
-import {
-  buildFailureHistories,
-  type FailureHistory,
-  type TestedCode,
-} from '../../../reports/nightly/failure-history.ts';
-import { selectRunsOfStores } from '../../../reports/nightly/systems.ts';
+import { isDeepStrictEqual } from 'node:util';
+import type { ExpectedFailure, NightlyRun, Replay } from '../../../history/store/nightly-run.ts';
+import { openResultsDatabase } from '../../../history/store/results-database.ts';
+import type { TestedCode } from '../../../reports/nightly/failure-history.ts';
+import { isSameCommit } from '../../../reports/nightly/failure-history.ts';
 import type { Config } from '../../../trial/project/config.ts';
-import { shapesOf } from '../../../trial/shapes/shapes.ts';
-import type { CompleteSpec } from '../../../trial/spec/schema.ts';
-import { hashTarget, withoutDefaults } from '../../hunt/next-seed.ts';
-import type { HuntTarget } from '../../hunt/target.ts';
-import { resolveMatrices } from '../defaults.ts';
-import { expandMatrix } from '../matrix.ts';
+import type { ListedFailure } from '../../failure/list.ts';
+import { FailureList } from '../../failure/list.ts';
+import type { FailureSource } from '../../failure/source.ts';
+import { createCommandSource, findOwner, isConfigured, isOwnerGone } from '../../failure/source.ts';
+import { isOpenOn } from '../../failure/tested-code.ts';
+import { updateFailureList } from '../../failure/update-list.ts';
 import type { NightlyPlan, Shard } from '../plan.ts';
 import { storeKeyOfItem } from '../plan-item.ts';
-import { isOpenOn, withoutReplaysOfOlderCode } from './tested-code.ts';
 
 export interface FailureMemory {
-  readonly histories: readonly FailureHistory[];
-  /** The violations that this machine replays, in order. */
-  readonly open: readonly FailureHistory[];
+  /** The failures that this machine replays, in order. */
+  readonly open: readonly ListedFailure[];
   readonly expected: readonly ExpectedFailure[];
-  /** The configuration's `memory.nights`. */
-  readonly memoryRuns: number;
-  /**
-   * False once the configuration no longer has the failure's option, consistency model or fault, in which case its
-   * replay would fail forever. `finder` is the item that found it.
-   */
-  isStillTested(finder: NightlyItem, spec: CompleteSpec): boolean;
+  /** Oldest first. */
+  readonly earlier: readonly NightlyRun[];
 }
 
-export const NO_MEMORY: FailureMemory = {
-  histories: [],
-  open: [],
-  expected: [],
-  memoryRuns: DEFAULT_LOOKBACK_RUNS,
-  isStillTested: () => false,
-};
+export const NO_MEMORY: FailureMemory = { open: [], expected: [], earlier: [] };
 
-interface RecallOptions {
+type RunSettings = Pick<NightlyRun, 'config' | 'system' | 'node' | 'workload' | 'expected'>;
+
+/** Whatever a nightly run finds belongs to its configuration. */
+export function createNightlySource(directory: string, run: RunSettings): FailureSource {
+  const inForce = run.expected?.filter(({ hasExpired }) => !hasExpired) ?? [];
+  const owner = findOwner(directory, run);
+  return { ownerOf: () => owner, expected: new Map(inForce.map(({ failure, until }) => [failure, until])) };
+}
+
+interface RecallOptions extends Omit<RunSettings, 'config' | 'expected'> {
+  readonly store: string;
+  readonly file: string | null;
   readonly config: Config;
-  /** Oldest first. */
   readonly earlier: readonly NightlyRun[];
   readonly shard: Shard | null;
   readonly code: TestedCode;
-  /**
-   * Expected failures expire by this date. It is not the plan's date, so that rerunning an old plan does not revive
-   * them.
-   */
+  /** Expected failures expire by this date, not by the plan's: rerunning an old plan must not revive them. */
   readonly today: string;
 }
 
@@ -65,43 +49,54 @@ interface RecallOptions {
  * Takes the whole plan, not one shard's. A run with planted bugs recalls nothing, because its failures are unrelated to
  * those of other runs.
  */
-export function recallFailures(
-  plan: NightlyPlan,
-  { config, earlier, shard, code, today }: RecallOptions,
-): FailureMemory {
+export function recallFailures(plan: NightlyPlan, options: RecallOptions): FailureMemory {
+  const { store, config, earlier, shard, code, today } = options;
+  using database = openResultsDatabase(store, 'write');
+  const list = new FailureList(database);
+  list.removePlanted();
   if (plan.bugs.length > 0) return NO_MEMORY;
+  updateFailureList(database, createCommandSource(store, options.file ?? undefined), plan);
+  const expected = config.expectedFailures.map((entry) => ({ ...entry, hasExpired: entry.until < today }));
+  const run = { ...options, config: options.file, expected };
   const storeKeys = plan.items.map((item) => storeKeyOfItem(item, plan));
-  const runs = withoutReplaysOfOlderCode(selectRunsOfStores(storeKeys, earlier), code);
-  const histories = buildFailureHistories(runs, config.memory.nights).filter(
-    ({ system, fingerprint }) =>
-      fingerprint.outcome === 'violation' &&
-      plan.items.some((item) => item.kind !== 'canary' && item.system === system),
-  );
-  const open = histories
-    .filter((history) => isOpenOn(history, code))
-    .filter((_, index) => shard === null || index % shard.count === shard.index - 1)
+  for (const listed of list.list())
+    if (storeKeys.includes(listed.provenance.storeKey as string) && isConfigured(listed.subject, config, plan))
+      list.adopt(listed, findOwner(store, run));
+  const open = claimOpenFailures(list, store, run, code)
+    .filter(({ id }) => shard === null || Number.parseInt(id, 16) % shard.count === shard.index - 1)
     // Those with the fewest clean replays go first, in case there is no time for all.
     .sort((a, b) => a.cleanRuns - b.cleanRuns);
-  return {
-    histories,
-    open,
-    memoryRuns: config.memory.nights,
-    expected: config.expectedFailures.map((entry) => ({ ...entry, hasExpired: entry.until < today })),
-    isStillTested(finder, spec) {
-      if (config.hunt.largeValues === false && shapesOf(spec) !== undefined) return false;
-      // `check` is a hash of what an item tests. It is not enough for a matrix trial: it omits the consistency model,
-      // and the trial's cell may not be in this plan.
-      if (plan.items.some(({ kind, check }) => kind !== 'trial' && check === finder.check)) return true;
-      const cells = resolveMatrices(config).flatMap((matrix) => expandMatrix(config, matrix, []));
-      const hunts = plan.items.flatMap((item) => (item.kind === 'hunt' ? item.hunted : []));
-      return [...cells.map((cell) => cell.spec), ...hunts].some((configured) => coversSpec(configured, spec));
-    },
-  };
+  return { open, expected, earlier };
 }
 
-function coversSpec(configured: HuntTarget, spec: CompleteSpec): boolean {
-  const { workload = spec.workload, faults = ['all'] } = configured;
-  const keyOf = (target: HuntTarget): string => hashTarget(withoutDefaults(target), []);
-  const hasFaults = faults.includes('all') || spec.faults.every((name) => faults.includes(name));
-  return hasFaults && keyOf({ ...configured, workload }) === keyOf(spec);
+/** The failures that keep this run from passing, unless it expects them. The list learns which it does expect. */
+export function claimOpenFailures(list: FailureList, store: string, run: RunSettings, code: TestedCode) {
+  const owner = findOwner(store, run);
+  const isOwn = ({ owners }: ListedFailure): boolean =>
+    owners.some((other) => isDeepStrictEqual(other, owner) || isOwnerGone(store, other));
+  for (const listed of list.list().filter(isOwn)) {
+    const until = run.expected?.find(({ failure }) => failure === listed.id)?.until;
+    if (until !== listed.expectedUntil) list.setExpected(listed, until);
+  }
+  return list.list().filter((listed) => isOwn(listed) && isOpenOn(listed, code));
+}
+
+/**
+ * A run may go back to a commit that was tested before a failure showed, as when an old CI job is started again. That
+ * commit may precede the bug, so its clean replays count only for that run.
+ */
+export function rememberReplay(
+  list: FailureList,
+  listed: ListedFailure,
+  replay: Replay,
+  code: TestedCode,
+  earlier: readonly NightlyRun[],
+): void {
+  const isOlderCode =
+    !replay.isFailedCode &&
+    replay.failedRuns === undefined &&
+    earlier.some(({ commit, startedAt }) => isSameCommit(commit, code.commit) && startedAt < listed.lastSeenAt) &&
+    !isSameCommit(listed.failedCode.at(-1)?.commit ?? null, code.commit);
+  if (replay.renamedTo !== undefined) list.remove(listed.id);
+  else if (!isOlderCode) list.addReplay(replay, code);
 }

@@ -1,6 +1,5 @@
 /**
- * Replays the stored trial of a failure that an earlier nightly run left open. Only this can show that the failure is
- * gone.
+ * Replays an open failure on today's system, whatever the configuration has become. Only this can show that it is gone.
  *
  * A failure may recur only sometimes, so it takes several clean runs (in the simulator: nearby seeds), more for a rarer
  * one. They add up over nightly runs, but count only if the code has changed since it failed. open-failures.ts
@@ -8,56 +7,44 @@
  */
 
 import { reasonFor } from '../../../history/reasons/reason.ts';
-import type { NightlyItem } from '../../../history/store/nightly-run.ts';
-import { saveReproCount } from '../../../history/store/repro-counts.ts';
-import type { ResultsDatabase } from '../../../history/store/results-database.ts';
+import type { Replay } from '../../../history/store/nightly-run.ts';
 import { discardTrials } from '../../../history/store/results-folder.ts';
-import type { TrialRow } from '../../../history/store/stored-trial.ts';
-import { qualifiedFaultName } from '../../../nemesis/scheduling/schedule.ts';
-import { type FailureHistory, rankExamples, type TestedCode } from '../../../reports/nightly/failure-history.ts';
+import type { TestedCode } from '../../../reports/nightly/failure-history.ts';
 import { abortAfter } from '../../../runtime/abort-after.ts';
-import { joinWithAnd, pluralize, truncate } from '../../../runtime/text.ts';
-import { type LoadedTrial, loadTrial } from '../../../trial/project/recorded.ts';
-import { withoutFinalFaults } from '../../../trial/spec/final-faults.ts';
-import { buildOriginalSpec } from '../../../trial/spec/original.ts';
+import { pluralize, truncate } from '../../../runtime/text.ts';
+import type { TestTarget } from '../../../trial/project/layers.ts';
 import type { CompleteSpec } from '../../../trial/spec/schema.ts';
 import { storeKeyOf } from '../../../trial/spec/store-key.ts';
-import { hasBackgroundFaults } from '../../../trial/spec/traits.ts';
-import { parseStoredVerdict } from '../../../trial/stored.ts';
-import { describeOracle } from '../../../trial/verdict/oracle.ts';
 import { traitsOf } from '../../../world/traits.ts';
-import { reviseStoredTrial } from '../../confirm/revise.ts';
+import { isFailure, toRecordedFailure } from '../../failure/failure.ts';
+import { createExcuseTest } from '../../failure/grouping.ts';
+import type { ListedFailure } from '../../failure/list.ts';
+import { formatUtcDate } from '../../failure/list.ts';
+import { loadListedFailure } from '../../failure/load.ts';
+import { readMeasuredRate } from '../../failure/stored.ts';
+import { hasFailedOn } from '../../failure/tested-code.ts';
 import { isSameFailure, isWrongAnswer } from '../../identity/compare.ts';
 import { sumRates } from '../../repro/certainty.ts';
-import { readRecordedFailure } from '../../repro/recorded-failure.ts';
+import { NO_RUNS } from '../../repro/measure-rate.ts';
 import { decideRecurrence } from '../../repro/recurrence.ts';
-import { buildRerunSpec } from '../../repro/rerun-spec.ts';
 import { hasChangedFiles } from '../../repro/unchanged-code.ts';
-import { keepFaults } from '../../schedules.ts';
 import type { TrialSummary } from '../../summary.ts';
-import { exportRerunResult } from '../execute/rerun-result.ts';
+import { investigateItem } from '../execute/investigate-item.ts';
 import type { ItemContext, ItemResult } from '../item.ts';
-import { describeClosing, planClosing, sumFailedCodeRuns, withoutFirstFind } from './closing.ts';
-import type { FailureMemory } from './memory.ts';
-import { listStoredViolations, type Obstacle, type ReplayVerdict } from './open-failures.ts';
-import { hasFailedOn, isSameCode } from './tested-code.ts';
+import { describeClosing, planClosing } from './closing.ts';
 
 /** `budgetMs` is this failure's share of the time. A run that has begun may take until `limitMs`. */
-export interface ReplayContext extends ItemContext, Pick<FailureMemory, 'isStillTested'> {
+export interface ReplayContext extends ItemContext {
   readonly code: TestedCode;
   readonly config: string | undefined;
+  /** The run's store, if it has only one. It takes the place of a recorded one that no longer loads. */
+  readonly onlyStore?: Pick<TestTarget, 'system' | 'node'> | undefined;
 }
 
-export interface FailureReplayResult extends ReplayVerdict {
-  /** `finder` is the earlier item whose trial ran. `isSame`: it shows the same failure as then. */
-  readonly violation?: { readonly result: ItemResult; readonly finder: NightlyItem; readonly isSame: boolean };
-}
-
-interface FailureExample extends LoadedTrial {
-  readonly finder: NightlyItem;
-  readonly spec: CompleteSpec;
-  /** Set if the spec lacks these faults of the trial. Its clean runs then close nothing. */
-  readonly droppedFaults?: readonly string[];
+export interface FailureReplayResult {
+  readonly replay: Replay;
+  /** Those of a replay that failed. */
+  readonly results: readonly ItemResult[];
 }
 
 /** The most concurrent runs. The runner allows fewer on a busy machine. */
@@ -65,76 +52,33 @@ const CONCURRENCY_MAX = 3;
 const CAUSE_CHARS_MAX = 500;
 
 const TOO_LITTLE_TIME = 'the budget has too little time for its replays: raise --budget';
-
-interface Refusal {
-  readonly why: string;
-  readonly obstacle?: Obstacle;
-}
+const WAY_OUT = 'if that is meant to stay so, list it in "expectedFailures"';
 
 /** Never rejects. */
-export async function replayFailure(failure: FailureHistory, context: ReplayContext): Promise<FailureReplayResult> {
-  let isFailedCode = hasFailedOn(failure, context.code);
-  const refuse = ({ why, obstacle }: Refusal): FailureReplayResult => ({
-    isGone: false,
-    cleanRuns: 0,
-    isFailedCode,
-    obstacle,
-    sentence: `it was not replayed, because ${why}`,
+export async function replayFailure(listed: ListedFailure, context: ReplayContext): Promise<FailureReplayResult> {
+  let isFailedCode = hasFailedOn(listed, context.code);
+  const refuse = (why: string): FailureReplayResult => ({
+    replay: {
+      failure: listed.id,
+      isGone: false,
+      cleanRuns: 0,
+      isFailedCode,
+      sentence: `it was not replayed, because ${why}`,
+    },
+    results: [],
   });
   try {
-    if (context.signal.aborted) return refuse({ why: 'the nightly run was interrupted' });
-    const example = await findExample(failure, context);
-    if ('why' in example) return refuse(example);
-    isFailedCode &&= !hasChangedFiles(example);
-    const result = await replayExample(failure, example, { ...context, isFailedCode });
-    if (example.droppedFaults === undefined || result.violation !== undefined) return result;
-    const dropped = joinWithAnd(example.droppedFaults);
-    const sentence = `the configuration no longer has ${dropped}, and the failure did not show with its other faults`;
-    return { isGone: false, cleanRuns: 0, isFailedCode, obstacle: 'unconfigured', sentence };
+    if (context.signal.aborted) return refuse('the nightly run was interrupted');
+    const { store: database, config, definitions, onlyStore } = context;
+    const load = (target = {}) => loadListedFailure(database, listed, { config, definitions, ...target });
+    const loaded = await load().catch((error) =>
+      onlyStore ? load(onlyStore).catch(() => Promise.reject(error)) : Promise.reject(error),
+    );
+    isFailedCode &&= !hasChangedFiles(loaded);
+    return await replayExample(listed, loaded.spec, { ...context, isFailedCode });
   } catch (error) {
-    return refuse({ why: truncate(reasonFor(error).text, CAUSE_CHARS_MAX), obstacle: 'unreplayable' });
+    return refuse(`${truncate(reasonFor(error).text, CAUSE_CHARS_MAX)}; ${WAY_OUT}`);
   }
-}
-
-/** Returns the best stored trial of the latest nightly run that has one. Runs of the present code come first. */
-async function findExample(
-  { occurrences, isSetAside }: FailureHistory,
-  context: ReplayContext,
-): Promise<FailureExample | Refusal> {
-  const { store: database, config, definitions, code } = context;
-  const stored = listStoredViolations(database);
-  const sightings = occurrences
-    .toReversed()
-    .sort((a, b) => Number(isSameCode(b.run, code)) - Number(isSameCode(a.run, code)));
-  let fallback: FailureExample | undefined;
-  let refusal: Refusal = { why: 'its trial is not in the results folder', obstacle: 'unreplayable' };
-  for (const finder of sightings.flatMap(({ items }) => rankExamples(items))) {
-    if (finder.trial === null || !stored.has(finder.trial)) continue;
-    const { trial, changes } = await loadTrial(database, database.getTrial(finder.trial), { config, definitions });
-    const spec = buildRerunSpec(database, trial);
-    const { storeKey } = trial.provenance;
-    if (storeKey !== undefined && storeKey !== storeKeyOf(spec))
-      return { why: `it is a failure of another store, ${storeKey}`, obstacle: 'other-store' };
-    if (context.isStillTested(finder, spec)) return { finder, trial, changes, spec };
-    const reduced = isSetAside ? undefined : keepConfiguredFaults(spec, (one) => context.isStillTested(finder, one));
-    fallback ??= reduced && { finder, trial, changes, ...reduced };
-    refusal = {
-      why: 'the configuration no longer has its options, workload, consistency model or faults',
-      obstacle: 'unconfigured',
-    };
-  }
-  return fallback ?? refusal;
-}
-
-/** The fault that has left the configuration may be one that the failure never needed. */
-function keepConfiguredFaults(spec: CompleteSpec, isConfigured: (spec: CompleteSpec) => boolean) {
-  const droppedFaults = spec.faults.filter((name) => !isConfigured({ ...spec, faults: [name] }));
-  const kept = spec.schedule.filter((fault) =>
-    [fault.kind, qualifiedFaultName(fault)].every((name) => !droppedFaults.includes(name)),
-  );
-  const reduced = keepFaults({ ...withoutFinalFaults(spec), original: undefined }, kept);
-  const isPossible = kept.length > 0 && droppedFaults.length > 0 && !hasBackgroundFaults(spec) && isConfigured(reduced);
-  return isPossible ? { spec: reduced, droppedFaults } : undefined;
 }
 
 /** Unlike a crash, wrong answers after the preflight let a trial run to its end. */
@@ -143,56 +87,42 @@ const hasOnlyWrongAnswers = ({ symptoms = [], reasons, mainOperations = 0 }: Tri
   reasons.every(({ code }) => code !== 'also-broken' && code !== 'ended-early') &&
   symptoms.every(isWrongAnswer);
 
-/** A replay with the same trace needs the same faults. */
-function inheritBlame(database: ResultsDatabase, recorded: TrialRow, replayId: string): void {
-  const { blame } = parseStoredVerdict(recorded);
-  if (blame && recorded.traceHash === database.getTrial(replayId).traceHash)
-    reviseStoredTrial(database, replayId, { blame });
-}
-
 async function replayExample(
-  history: FailureHistory,
-  { finder, trial, changes, spec }: FailureExample,
+  listed: ListedFailure,
+  spec: CompleteSpec,
   context: ReplayContext & { readonly isFailedCode: boolean },
 ): Promise<FailureReplayResult> {
-  const { store: database, runner, code, budgetMs, isFailedCode } = context;
-  const recordedFailure = readRecordedFailure(database, trial);
-  const inherited = finder.kind === 'replay' ? recordedFailure.rate : undefined;
-  const rate = sumFailedCodeRuns(history, database, listStoredViolations(database), inherited);
-  const cleanBefore = isFailedCode ? 0 : history.cleanRuns;
-  const plan = { ...planClosing(spec, rate, code.commit === null && changes.length === 0), cleanBefore };
+  const { store: database, runner, budgetMs, isFailedCode } = context;
+  const trial = database.findTrial(listed.trial);
+  const rate = trial ? readMeasuredRate(database, trial, listed.rate) : listed.rate;
+  const cleanBefore = isFailedCode ? 0 : listed.cleanRuns;
+  const plan = { ...planClosing(spec, rate), cleanBefore };
+  const common = { failure: listed.id, isGone: false, isFailedCode };
   /** `cleanRuns` are those of this nightly run. `why` says what kept it from making more. */
-  const leaveOpen = (cleanRuns: number, why: string | null, obstacle?: Obstacle): FailureReplayResult => {
+  const leaveOpen = (cleanRuns: number, why: string | null, results: ItemResult[] = []): FailureReplayResult => {
     const missingRuns = Math.max(1, plan.tries - cleanBefore - cleanRuns);
-    const known = { ...rate, tries: rate.tries + (isFailedCode ? cleanRuns : 0) };
+    const known = sumRates([rate ?? NO_RUNS, { same: 0, tries: isFailedCode ? cleanRuns : 0 }]);
     const progress = isFailedCode
-      ? `it has failed in ${known.same} of ${pluralize(known.tries, 'run')} so far`
+      ? `it has failed in ${known.same} of ${pluralize(known.tries, 'rerun')} so far`
       : `it has ${plan.tries - missingRuns} of the ${plan.tries} clean replays that would close it`;
     const next = isFailedCode ? null : `the next nightly run begins with the other ${missingRuns}`;
     const sentence = [progress, why ?? next].filter(Boolean).join('; ');
-    return {
-      isGone: false,
-      cleanRuns,
-      isFailedCode,
-      rate: known,
-      ...(!isFailedCode && { missingRuns }),
-      obstacle,
-      sentence,
-    };
+    return { replay: { ...common, cleanRuns, rate: known, ...(!isFailedCode && { missingRuns }), sentence }, results };
   };
   const { hasRealTime, isDeterministic } = traitsOf(spec);
   if (context.limitMs <= (hasRealTime ? spec.timeMs : 0)) return leaveOpen(0, TOO_LITTLE_TIME);
-  const isOriginalTested = context.isStillTested(finder, buildOriginalSpec(spec) ?? spec);
-  const isExcused = context.known?.createExcuseTest();
+
+  const isExcused = createExcuseTest(context.source);
+  const recordedFailure = toRecordedFailure(listed, spec);
   // A wrong answer may hide another wrong answer or a loss, but not a crash.
   const isCrash = recordedFailure.oracle.violation === 'crash';
   const matches = (run: TrialSummary): boolean => hasOnlyWrongAnswers(run) && isExcused?.(run) === true;
   const failure = {
     ...recordedFailure,
-    rate: rate.tries > 1 ? rate : undefined,
+    rate: rate?.same ? rate : undefined,
     ...(isCrash && isExcused && { ignored: { matches, faults: spec.faults } }),
-    spec: isOriginalTested ? spec : { ...spec, original: undefined },
   };
+  const startedAt = performance.now();
   const timeUp = abortAfter(context.limitMs, context.signal);
   const { answer, outcome, isClean, why, decisiveRun, stage, tally, cleanTries, recorded } = await decideRecurrence(
     failure,
@@ -201,7 +131,7 @@ async function replayExample(
       runner,
       budgetMs,
       database: () => database,
-      repeatOf: trial.id,
+      ...(trial && { repeatOf: trial.id }),
       isExcused,
       atOnce: CONCURRENCY_MAX,
       signal: timeUp,
@@ -209,49 +139,53 @@ async function replayExample(
       onProgress: (text) => context.onProgress(text),
     },
   );
-
-  if (outcome === 'violation' && decisiveRun?.stored !== undefined) {
-    const isSame = answer === 'recurs';
+  if (decisiveRun !== undefined && isFailure(decisiveRun)) {
+    const isViolation = listed.fingerprint.outcome === 'violation';
+    const isSame = isViolation ? answer === 'recurs' : outcome !== 'violation';
     // A simulation that fails as it was recorded says nothing about how often the bug shows.
     const isSample = isSame && !(isDeterministic && (stage === 'the recorded trial' || stage === 'the original trial'));
-    const failedRuns = isSample ? [...tally.finds.keys()].filter((run) => isSameFailure(run, failure)).length : 0;
+    const failedRuns = isSample
+      ? Math.max(1, [...tally.finds.keys()].filter((run) => isSameFailure(run, failure)).length)
+      : 0;
     const cleanRuns = isSample ? Math.max(0, tally.counted - tally.outcomes.violation) : 0;
-    // `repro` gets the bundle of this new trial, so the trial inherits the failure rate.
-    const total = sumRates([rate, { same: failedRuns, tries: failedRuns + cleanRuns + cleanBefore }]);
-    const labels = { other: 0, at: Date.now(), commit: code.commit, oracle: describeOracle(failure.oracle) };
-    if (isSame && total.tries > 1)
-      saveReproCount(database.directory, decisiveRun.stored.id, { ...(withoutFirstFind(total) ?? total), ...labels });
-    if (isSame) inheritBlame(database, trial, decisiveRun.stored.id);
-    const names = { id: `replay/${history.fingerprint.id}`, title: `replay of ${finder.id}`, again: null };
-    const exported = await exportRerunResult(
-      names,
-      { ...decisiveRun, stored: decisiveRun.stored },
-      {
-        ...context,
-        signal: abortAfter(budgetMs, timeUp),
-        isOfExpectedFailure: isSame && context.known?.excuses([history.fingerprint]),
-      },
+    const total = sumRates([
+      rate ?? NO_RUNS,
+      { same: failedRuns, tries: failedRuns + cleanRuns + (isSample ? cleanBefore : 0) },
+    ]);
+    // Ids hash the store's name.
+    const isRenamed =
+      listed.fingerprint.isProvisional || (listed.provenance.storeKey ?? storeKeyOf(spec)) !== storeKeyOf(spec);
+    const repeats = { ...(!isRenamed && { fingerprint: listed.fingerprint }), ...(total.tries > 0 && { rate: total }) };
+    const done = listed.stages.filter(
+      (name) => name === 'rate' || (name === 'shrink' && stage === 'the recorded trial'),
     );
-    const result = { ...exported, tested: decisiveRun.tested };
-    const sentence = isSame ? 'its replay failed' : 'its replay failed in another way';
-    const violation = { result, finder, isSame };
-    const isExpected = context.known?.excuses(result.symptoms ?? []) === true;
-    if (isExpected && !isSame && !isDeterministic && !isFailedCode) {
+    const fields = { spec: decisiveRun.spec ?? spec, run: decisiveRun, ...(isSame && { repeats, stages: done }) };
+    const names = { id: `replay/${listed.id}`, title: `replay of ${listed.id}`, again: null };
+    const endsAt = startedAt + context.limitMs;
+    const { find, results } = await investigateItem(names, fields, {
+      ...context,
+      endsAt,
+      studiesUntil: startedAt + budgetMs,
+    });
+    const ids = find.listings.map((listing) => listing.listed.id);
+    const areExpected = find.listings.every(({ isExpected }) => isExpected);
+    if (areExpected && !isSame && !isDeterministic && !isFailedCode) {
       // An expected failure that shows now and then must not undo the clean repeats beside it.
       const repeatsMissing = plan.tries - (plan.nearbyTries ?? 1) - cleanBefore;
       const passes = Math.min(recorded.tries - recorded.same - recorded.other, repeatsMissing);
-      if (passes > 0) return { ...leaveOpen(passes, 'the others showed an expected failure'), violation };
+      if (passes > 0) return leaveOpen(passes, 'the others showed an expected failure', results);
     }
-    // An expected failure may hide this one for good, even if it looks the same: its id can differ.
-    const isHidden = !isSame || (isExpected && !context.known?.excuses([history.fingerprint]));
-    const obstacle = isHidden ? 'unreplayable' : undefined;
-    return { isGone: false, cleanRuns, failedRuns, isFailedCode, obstacle, sentence, violation };
+    const renamedTo = isSame && isRenamed && !ids.includes(listed.id) ? ids[0] : undefined;
+    const failed = isSame ? 'its replay failed' : 'its replay failed in another way';
+    const sentence = ids.includes(listed.id) || renamedTo ? failed : `${failed}, as ${ids.join(', ')}`;
+    const counts = isSame ? { cleanRuns, failedRuns } : { cleanRuns: 0 };
+    return { replay: { ...common, ...counts, ...(renamedTo && { renamedTo }), sentence }, results };
   }
   if (decisiveRun?.stored !== undefined) discardTrials(database, [decisiveRun.stored.id]);
-
   if (answer === 'gone') {
     const sentence = describeClosing(cleanBefore + cleanTries, why);
-    return { isGone: true, cleanRuns: cleanTries, isFailedCode, sentence };
+    const closed = { fingerprint: listed.fingerprint, lastSeen: formatUtcDate(listed.lastSeenAt) };
+    return { replay: { ...common, isGone: true, cleanRuns: cleanTries, closed, sentence }, results: [] };
   }
   // The last try counts only together with whatever else is missing, such as the runs of the original trial.
   const cleanRuns = isFailedCode ? cleanTries : Math.max(0, Math.min(cleanTries, plan.tries - 1 - cleanBefore));
@@ -260,5 +194,5 @@ async function replayExample(
     return leaveOpen(cleanRuns, cleanRuns === 0 && !context.signal.aborted ? TOO_LITTLE_TIME : null);
   const cause = truncate(why, CAUSE_CHARS_MAX);
   if (cleanRuns > 0) return leaveOpen(cleanRuns, `a replay proved nothing: ${cause}`);
-  return leaveOpen(0, `its replays proved nothing: ${cause}`, 'unreplayable');
+  return leaveOpen(0, `its replays proved nothing: ${cause}; ${WAY_OUT}`);
 }

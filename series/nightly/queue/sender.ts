@@ -9,16 +9,19 @@ import { fingerprintSchema, nightlyItemSchema } from '../../../history/store/nig
 import { openResultsDatabase } from '../../../history/store/results-database.ts';
 import { abortAfter } from '../../../runtime/abort-after.ts';
 import { pluralize } from '../../../runtime/text.ts';
-import type { Definitions, WithDefinitions } from '../../../trial/spec/definitions.ts';
+import type { WithDefinitions } from '../../../trial/spec/definitions.ts';
+import { parseStoredSpec } from '../../../trial/stored.ts';
 import type { Hunt } from '../../hunt/hunt.ts';
 import type { SeedExecutor } from '../../hunt/seed-executor.ts';
 import { importTrialBundle } from '../../import-bundle.ts';
+import { reportFind } from '../../investigation/investigate.ts';
 import { createQueueExecutor, scenariosOf, usesExistingCluster } from '../../queue/hunt.ts';
 import { decodePayload } from '../../queue/payload.ts';
 import { Sender, type SenderOptions } from '../../queue/sender.ts';
 import { withRunner } from '../../runner.ts';
 import { runPlanItem } from '../execute/run-item.ts';
-import { buildFailedResult, type ItemOptions, type ItemResult, type OutputPaths } from '../item.ts';
+import { exportFind } from '../find-results.ts';
+import { buildFailedResult, type ItemOptions, type ItemResult } from '../item.ts';
 import type { NightlyPlan } from '../plan.ts';
 import { type HuntItem, itemTargetOf, type PlanItem } from '../plan-item.ts';
 import type { RemoteItemRunner } from '../run.ts';
@@ -86,7 +89,7 @@ export async function queueNightlyRun(
         if (end === null) return ['no worker finished it in time', ...sender.refusals].join('; ');
         if ('problem' in end) throw new Error(end.problem);
         counts.trials++;
-        return [importWorkerResult(item, end.result, itemOptions.paths, definitions)];
+        return importWorkerResult(item, end.result, { ...itemOptions, definitions });
       } catch (error) {
         return [buildFailedResult(item, reasonFor(error), itemOptions.signal.aborted)];
       } finally {
@@ -97,23 +100,27 @@ export async function queueNightlyRun(
 }
 
 /** Stores a failed trial and renders its report here, so that no page or path comes from a worker. */
-function importWorkerResult(
-  item: PlanItem,
-  payload: unknown,
-  paths: OutputPaths,
-  definitions: Definitions,
-): ItemResult {
+function importWorkerResult(item: PlanItem, payload: unknown, options: ItemOptions & WithDefinitions): ItemResult[] {
   const { packed, ...result } = decodePayload('result', payload, resultSchema);
   if (result.id !== item.id) throw new Error('the result belongs to another item');
-  if (packed === undefined) return { ...result, trial: null, report: null, bundle: null };
-  using database = openResultsDatabase(paths.store, 'write');
-  const kept = importTrialBundle(database, packed, { definitions });
-  const { sentence: _, ...localResult } = exportTrialResult(result, kept, {
-    store: database,
-    paths,
-    definitions,
-  });
-  return { ...result, ...localResult, outcome: result.outcome, fingerprint: result.fingerprint };
+  if (packed === undefined) return [{ ...result, trial: null, report: null, bundle: null }];
+  using store = openResultsDatabase(options.paths.store, 'write');
+  const context = { ...options, store };
+  const trial = importTrialBundle(store, packed, options);
+  const spec = parseStoredSpec({ ...store.getTrial(trial.id), definitions: options.definitions });
+  const find = item.kind === 'canary' ? null : reportFind({ spec, trial }, { ...context, examines: true });
+  if (!find?.failure)
+    return [
+      {
+        ...result,
+        ...exportTrialResult(result, trial, context),
+        sentence: result.sentence,
+        outcome: result.outcome,
+        fingerprint: result.fingerprint,
+      },
+    ];
+  const [main, ...further] = exportFind(result, find, context);
+  return [{ ...result, ...(main as ItemResult), sentence: result.sentence }, ...further];
 }
 
 /** The workers run the batches. This machine stores and shrinks what they find. */

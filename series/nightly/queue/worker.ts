@@ -110,11 +110,15 @@ async function runItem(item: PlanItem, definitions: Definitions, signal: AbortSi
       signal,
       definitions,
       paths: { store: out, out },
+      source: { ownerOf: () => null },
+      runStartedAt: 0,
       onProgress() {},
     };
     const [result] = (await withRunner({}, (runner) => runPlanItem(item, { ...options, runner }))) as [ItemResult];
     const packed =
-      result.bundle === null ? undefined : dropIfTooLarge(readFileSync(join(out, result.bundle), 'base64'));
+      result.trial === null || result.bundle === null
+        ? undefined
+        : dropIfTooLarge(readFileSync(join(out, result.bundle), 'base64'));
     return { ...result, packed, wallMs: Math.round(performance.now() - startedAt) };
   } finally {
     rmSync(out, { recursive: true, force: true, maxRetries: 3 });

@@ -9,9 +9,9 @@ import type { SeenSites } from '../../../history/schemas/seen-sites.ts';
 import { crashesAbruptly } from '../../../nemesis/lookup.ts';
 import { systemOf } from '../../../trial/spec/definitions.ts';
 import type { CompleteSpec } from '../../../trial/spec/schema.ts';
+import type { RecordedFailure } from '../../failure/failure.ts';
 import { inferReached, isSameCrash, type Reached, type SiteCrash } from '../../observed/reached.ts';
 import type { TrialSummary } from '../../summary.ts';
-import type { RecordedFailure } from '../recorded-failure.ts';
 import { varySpec } from '../varied-spec.ts';
 import { aimScenario, generateLongScenarios, generateScenarios } from './scenarios.ts';
 import {

@@ -1,12 +1,12 @@
 import { expect, it } from 'vitest';
 import { withScratchDatabase } from '../../../series/executors/stored-run.ts';
-import { FindKeeper } from '../../../series/finds/keeper.ts';
 import { runHunt } from '../../../series/hunt/driver.ts';
 import { createHostedHunt } from '../../../series/hunt/hunt.ts';
 import { HuntTally } from '../../../series/hunt/hunt-tally.ts';
 import { NotRepeatable } from '../../../series/hunt/worlds.ts';
 import { type Cause, proveCause } from '../../../series/identity/cause.ts';
 import { parseIdentity } from '../../../series/identity/text.ts';
+import { FindKeeper } from '../../../series/investigation/keeper.ts';
 import type { TrialSummary } from '../../../series/summary.ts';
 import { storeScriptedTrial } from '../scripted-trial.ts';
 import { buildSummary, scriptRunner } from '../summaries.ts';

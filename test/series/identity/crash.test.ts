@@ -12,7 +12,6 @@ import { isRecurrence } from '../../../series/identity/compare.ts';
 import { crashDigestsOf } from '../../../series/identity/crash.ts';
 import { fingerprintOf } from '../../../series/identity/fingerprint.ts';
 import { identifyAnomaly } from '../../../series/identity/identify.ts';
-import { KnownFailures } from '../../../series/nightly/failures/known-failures.ts';
 import { digestNativeStack } from '../../../series/stacks/identify-crashes.ts';
 import { maskVerdict } from '../../../trial/masking/record.ts';
 import { toSanitizerAnomaly } from '../../../trial/verdict/sanitizer-reports.ts';

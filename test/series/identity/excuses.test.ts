@@ -9,7 +9,6 @@ import { trialOfHistory } from '../../../reports/trial/trial-data.ts';
 import { listAllFingerprints } from '../../../series/identity/examine.ts';
 import { identifyAnomalies, listSymptoms } from '../../../series/identity/identify.ts';
 import { formatIdentity, parseIdentity } from '../../../series/identity/text.ts';
-import { KnownFailures } from '../../../series/nightly/failures/known-failures.ts';
 import { oracleOf } from '../../../trial/verdict/oracle.ts';
 import { buildFailedItem, buildNightlyRun } from '../nightly/records.ts';
 

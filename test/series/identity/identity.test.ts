@@ -10,7 +10,6 @@ import { trialOfHistory } from '../../../reports/trial/trial-data.ts';
 import { isSameFailure } from '../../../series/identity/compare.ts';
 import { listAllFingerprints } from '../../../series/identity/examine.ts';
 import { identifyAnomalies, listSymptoms } from '../../../series/identity/identify.ts';
-import { KnownFailures } from '../../../series/nightly/failures/known-failures.ts';
 import { oracleOf } from '../../../trial/verdict/oracle.ts';
 import { buildItem, buildNightlyRun } from '../nightly/records.ts';
 

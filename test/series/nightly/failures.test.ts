@@ -6,7 +6,6 @@ import { buildBisectCommand } from '../../../reports/nightly/commit-range.ts';
 import { buildFailureHistories } from '../../../reports/nightly/failure-history.ts';
 import { buildNightlyPage } from '../../../reports/nightly/page-data.ts';
 import { fingerprintOfUnexamined } from '../../../series/identity/fingerprint.ts';
-import { KnownFailures } from '../../../series/nightly/failures/known-failures.ts';
 import { recallFailures } from '../../../series/nightly/failures/memory.ts';
 import type { ItemResult } from '../../../series/nightly/item.ts';
 import { planNightlyRun, type Shard } from '../../../series/nightly/plan.ts';

@@ -4,7 +4,6 @@ import { buildFailureHistories } from '../../../reports/nightly/failure-history.
 import { withScratchDatabase } from '../../../series/executors/stored-run.ts';
 import type { SeedExecutor } from '../../../series/hunt/seed-executor.ts';
 import { runHuntItem } from '../../../series/nightly/execute/hunt.ts';
-import { KnownFailures } from '../../../series/nightly/failures/known-failures.ts';
 import { planNightlyRun } from '../../../series/nightly/plan.ts';
 import type { HuntItem } from '../../../series/nightly/plan-item.ts';
 import { parseConfig } from '../../../trial/project/config-file.ts';

@@ -1,6 +1,5 @@
 import { expect, it } from 'vitest';
 import { runPlanItem } from '../../../series/nightly/execute/run-item.ts';
-import { KnownFailures } from '../../../series/nightly/failures/known-failures.ts';
 import { planNightlyRun } from '../../../series/nightly/plan.ts';
 import type { PlanItem } from '../../../series/nightly/plan-item.ts';
 import { withRunner } from '../../../series/runner.ts';

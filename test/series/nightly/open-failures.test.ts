@@ -10,14 +10,8 @@ import { renderJUnit } from '../../../reports/nightly/junit.ts';
 import { nightlyOutcomeOf } from '../../../reports/nightly/outcome.ts';
 import { buildNightlyPage } from '../../../reports/nightly/page-data.ts';
 import { renderSummary } from '../../../reports/nightly/summary.ts';
-import { KnownFailures } from '../../../series/nightly/failures/known-failures.ts';
-import {
-  buildReplayRecord,
-  carryOpenFailures,
-  carryUnreplayedFailures,
-  type ReplayVerdict,
-} from '../../../series/nightly/failures/open-failures.ts';
-import { hasFailedOn, isOpenOn, readTestedCode } from '../../../series/nightly/failures/tested-code.ts';
+import { hasFailedOn, isOpenOn, readTestedCode } from '../../../series/failure/tested-code.ts';
+import { carryOpenFailures, carryUnreplayedFailures } from '../../../series/nightly/failures/open-failures.ts';
 import { planPrune } from '../../../series/prune.ts';
 import { parseSpec } from '../../../trial/spec/spec.ts';
 import { scratchDirectory } from '../../history/scratch.ts';

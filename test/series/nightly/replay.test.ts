@@ -2,14 +2,12 @@ import { expect, it, onTestFinished } from 'vitest';
 import { saveReproCount } from '../../../history/store/repro-counts.ts';
 import { openResultsDatabase } from '../../../history/store/results-database.ts';
 import { buildFailureHistories, type FailureHistory } from '../../../reports/nightly/failure-history.ts';
-import { KnownFailures } from '../../../series/nightly/failures/known-failures.ts';
-import { measureFind } from '../../../series/nightly/failures/measure-find.ts';
+import { readRecordedFailure } from '../../../series/failure/stored.ts';
 import {
   type FailureReplayResult,
   type ReplayContext,
   replayFailure,
 } from '../../../series/nightly/failures/replay.ts';
-import { readRecordedFailure } from '../../../series/repro/recorded-failure.ts';
 import { parseSpec } from '../../../trial/spec/spec.ts';
 import { scratchDirectory } from '../../history/scratch.ts';
 import { type ScriptedResult, storeScriptedTrial } from '../scripted-trial.ts';

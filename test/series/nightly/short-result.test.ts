@@ -8,7 +8,6 @@ import { renderIndex } from '../../../reports/nightly/index-page.ts';
 import { buildNightlyPage, type NightlyPage } from '../../../reports/nightly/page-data.ts';
 import { renderSummary } from '../../../reports/nightly/summary.ts';
 import { fingerprintOfReason } from '../../../series/identity/fingerprint.ts';
-import { KnownFailures } from '../../../series/nightly/failures/known-failures.ts';
 import { buildItem, buildNightlyRun, buildReplays, titled } from './records.ts';
 
 const HEADLINE = 'The write was in the 57 bytes of wal.log that n1 lost.';

@@ -6,7 +6,6 @@ import { crashPointOf } from '../../../nemesis/crash-point.ts';
 import type { ScheduledFault } from '../../../nemesis/scheduling/schedule.ts';
 import { chance, draws } from '../../../runtime/draw.ts';
 import { parseIdentity } from '../../../series/identity/text.ts';
-import { runExperiment } from '../../../series/shrink/blame/run-experiment.ts';
 import type { TrialSummary } from '../../../series/summary.ts';
 import { Tally } from '../../../series/tally.ts';
 import type { CompleteSpec } from '../../../trial/spec/schema.ts';

@@ -8,7 +8,7 @@ import { describeMissingStacks } from '../../../reports/log/stack-text.ts';
 import { describeUnreadStacks } from '../../../reports/nightly/expected.ts';
 import { runStored, withScratchDatabase } from '../../../series/executors/stored-run.ts';
 import { simulateUnrecorded } from '../../../series/executors/unrecorded-run.ts';
-import { fingerprintOfTrial } from '../../../series/identity/fingerprint.ts';
+import { fingerprintOfTrial } from '../../../series/failure/stored.ts';
 import { addStacks } from '../../../series/stacks/add-stacks.ts';
 import { buildReplayInput, type ReplayInput } from '../../../series/stacks/replay.ts';
 import { loadSpec } from '../../../trial/project/recorded.ts';

@@ -7,7 +7,6 @@ import { trialOfHistory } from '../../../reports/trial/trial-data.ts';
 import { isSameFailure } from '../../../series/identity/compare.ts';
 import { listAllFingerprints } from '../../../series/identity/examine.ts';
 import { identifyAnomalies, listSymptoms } from '../../../series/identity/identify.ts';
-import { KnownFailures } from '../../../series/nightly/failures/known-failures.ts';
 import { runWithVacuousRetries } from '../../../series/retry-vacuous.ts';
 import type { TrialSummary } from '../../../series/summary.ts';
 import { parseSpec } from '../../../trial/spec/spec.ts';

@@ -7,7 +7,7 @@ import { type CauseEvidence, restartsNodes } from '../identity/cause.ts';
 import { isAlike, isIdentical, isLoss } from '../identity/compare.ts';
 import type { Identity } from '../identity/identity.ts';
 import type { TrialSummary } from '../summary.ts';
-import type { KeptFind } from './kept-find.ts';
+import type { Find } from './investigate.ts';
 
 export interface Symptom {
   readonly identity: Identity;
@@ -18,7 +18,7 @@ export interface FindGroup {
   symptom: Symptom;
   readonly finds: TrialSummary[];
   /** Null if none of them could be stored. */
-  example: KeptFind | null;
+  example: Find | null;
   /** Set while the failure has shown only beside another, with which the example's report opens. */
   besideSentence?: string | undefined;
 }

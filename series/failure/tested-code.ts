@@ -1,13 +1,14 @@
-/** Tells whether a nightly run tests code on which a failure has shown. Clean runs of that code prove no fix. */
+/** Tells whether a run tests code on which a failure has shown. Clean runs of that code prove no fix. */
 
 import { spawnSync } from 'node:child_process';
 import { lstatSync } from 'node:fs';
 import path from 'node:path';
-import { isCarried, type NightlyRun } from '../../../history/store/nightly-run.ts';
-import { type FailureHistory, isCommit, type TestedCode } from '../../../reports/nightly/failure-history.ts';
-import { projectRoot } from '../../../trial/project/root.ts';
-import { readGitCommit } from '../../../trial/provenance.ts';
+import type { TrialRow } from '../../history/store/stored-trial.ts';
+import { isCommit, isSameCommit, type TestedCode } from '../../reports/nightly/failure-history.ts';
+import { projectRoot } from '../../trial/project/root.ts';
+import { readGitCommit, testedCommit } from '../../trial/provenance.ts';
 import { hashOf } from '../hash.ts';
+import type { ListedFailure } from './list.ts';
 
 export function readTestedCode(root = projectRoot()): TestedCode {
   const commit = readGitCommit(root);
@@ -50,33 +51,19 @@ export const isSameCode = (a: TestedCode, b: TestedCode): boolean =>
  * The files that failed are still the code that failed once they are committed, or restored by a revert. But an empty
  * commit counts as a change: it is how a user declares a fix that git cannot see. False outside git.
  */
-export function hasFailedOn({ failedCode, latestCode }: FailureHistory, code: TestedCode): boolean {
+export function hasFailedOn({ failedCode, latestCode }: ListedFailure, code: TestedCode): boolean {
   if (failedCode.some((failed) => isSameCode(failed, code))) return true;
   const isEmptyCommit = hasSameSources(latestCode, code) && isCommit(latestCode.commit) === isCommit(code.commit);
   return !isEmptyCommit && failedCode.some((failed) => hasSameSources(failed, code));
 }
 
-/** A closed violation is open again for a run that goes back to the code that failed. */
-export function isOpenOn(history: FailureHistory, code: TestedCode): boolean {
-  const { fingerprint, isGone, fixedCode } = history;
-  if (fingerprint.outcome !== 'violation') return false;
-  return !isGone || (hasFailedOn(history, code) && !(fixedCode && isSameCode(fixedCode, code)));
-}
+/** A closed failure is open again for a run that goes back to the code that failed. */
+export const isOpenOn = (listed: ListedFailure, code: TestedCode): boolean =>
+  listed.closed === undefined || (hasFailedOn(listed, code) && !isSameCode(listed.closed.code, code));
 
-/**
- * A run may go back to a commit that was tested before a failure showed, as when an old CI job is started again. That
- * commit may precede the bug, so its clean replays say nothing about other code. Pass the oldest run first.
- */
-export function withoutReplaysOfOlderCode(runs: readonly NightlyRun[], code: TestedCode): NightlyRun[] {
-  const lastSeenAt = new Map<string, number>();
-  return runs.map((run, index) => {
-    for (const item of run.items) if (item.fingerprint && !isCarried(item)) lastSeenAt.set(item.fingerprint.id, index);
-    if (run.replays === undefined || !isCommit(run.commit) || isSameCode(run, code)) return run;
-    const firstTestedAt = runs.findIndex(({ commit }) => commit === run.commit);
-    const replays = run.replays.filter(({ failure, isFailedCode }) => {
-      const seenAt = lastSeenAt.get(failure) ?? -1;
-      return isFailedCode || seenAt <= firstTestedAt || runs[seenAt]?.commit === run.commit;
-    });
-    return { ...run, replays };
-  });
+/** A trial of an earlier command knows only its commit. */
+export function findCodeOfTrial({ startedAt, provenance }: TrialRow): TestedCode {
+  const code = readTestedCode();
+  if (startedAt >= performance.timeOrigin || isSameCommit(testedCommit(provenance), code.commit)) return code;
+  return { commit: typeof provenance.projectCommit === 'string' ? provenance.projectCommit : null };
 }

@@ -1,0 +1,84 @@
+/**
+ * Divides a trial's symptoms among failures. One bug often gives several kinds of wrong answer, so those go together.
+ * A crash or a loss stands alone. So does an expected symptom: whatever is seen beside it may be another bug.
+ *
+ * A symptom joins an open failure that looks like it. Likeness never excuses it, though: that takes its exact id.
+ */
+
+import type { Fingerprint } from '../../history/store/nightly-run.ts';
+import { mayExcuse } from '../../history/store/nightly-run.ts';
+import { messageOf } from '../../reports/nightly/failure-text.ts';
+import { listMatchingIds } from '../identity/compare.ts';
+import type { TrialSummary } from '../summary.ts';
+import type { Failure, FailureSymptom } from './failure.ts';
+import type { ListedFailure } from './list.ts';
+import type { FailureSource } from './source.ts';
+
+type KnownFailure = Pick<ListedFailure, 'id' | 'fingerprint' | 'ids' | 'cause' | 'closed'>;
+
+const isExcused = (symptom: Fingerprint, expected: ReadonlySet<string>): boolean =>
+  expected.has(symptom.id) && mayExcuse(symptom.id, symptom);
+
+/** Returns a record for each failure, in the order of the symptoms. */
+export function splitFailure(failure: Failure, known: readonly KnownFailure[], expected: ReadonlySet<string>) {
+  const { fingerprint: repeated, symptoms } = failure;
+  const isRerun = repeated.id !== symptoms[0]?.fingerprint.id;
+  let ofWrongAnswers = isRerun && !repeated.standsAlone && !expected.has(repeated.id) ? repeated : undefined;
+  const owners = symptoms.map(({ fingerprint }, rank) => {
+    if (isExcused(fingerprint, expected)) return fingerprint;
+    // A rerun keeps its failure's cause until an experiment shows another.
+    if (rank === 0 && isRerun && fingerprint.possibleIds?.includes(repeated.id)) return repeated;
+    if (fingerprint.standsAlone) return findAlike(fingerprint, known, expected);
+    ofWrongAnswers ??= findAlike(fingerprint, known, expected);
+    return ofWrongAnswers;
+  });
+  const groups = Map.groupBy(symptoms.entries(), ([rank]) => owners[rank]?.id);
+  return [...groups.values()].map((group) => {
+    const [rank, first] = group[0] as [number, FailureSymptom];
+    const fingerprint = owners[rank] as Fingerprint;
+    const own = { ...failure, fingerprint, symptoms: group.map(([, symptom]) => symptom) };
+    return {
+      // The stages were about the first symptom.
+      failure:
+        rank === 0
+          ? own
+          : {
+              ...own,
+              finding: describeBeside(first),
+              rate: undefined,
+              stages: failure.stages.filter((name) => name === 'record'),
+            },
+      isExpected: isExcused(fingerprint, expected),
+    };
+  });
+}
+
+/** The id and title of the open failure that a symptom joins, or else its own. */
+function findAlike(symptom: Fingerprint, known: readonly KnownFailure[], expected: ReadonlySet<string>): Fingerprint {
+  const open = known.filter(({ closed }) => closed === undefined);
+  if (open.some(({ id }) => id === symptom.id)) return symptom;
+  const matchingIds = listMatchingIds(symptom);
+  const alike = open.find(
+    ({ id, ids, cause = symptom.cause }) =>
+      !expected.has(id) && (symptom.cause ?? cause) === cause && ids.some((one) => matchingIds.includes(one)),
+  );
+  return alike?.fingerprint ?? symptom;
+}
+
+function describeBeside({ fingerprint }: FailureSymptom): Failure['finding'] {
+  const note = 'It occurred beside another failure, with which the trial’s report opens.';
+  const own = fingerprint.code === undefined ? fingerprint.headline : `${messageOf(fingerprint)}.`;
+  return { headline: own === undefined ? note : `${own} ${note}` };
+}
+
+/**
+ * Tells whether a run that nobody investigates, such as a try of shrinking, may show only expected failures. No
+ * experiment has proved its cause, so any that its faults allow will do. Undefined if nothing is expected.
+ */
+export function createExcuseTest({ expected }: Pick<FailureSource, 'expected'>) {
+  if (!expected?.size) return undefined;
+  const mayBeExpected = (symptom: Fingerprint): boolean =>
+    listMatchingIds(symptom).some((id) => expected.has(id) && mayExcuse(id, symptom));
+  return ({ fingerprints = [] }: Pick<TrialSummary, 'fingerprints'>): boolean =>
+    fingerprints.length > 0 && fingerprints.every(mayBeExpected);
+}
