@@ -132,9 +132,19 @@ describe('namespaces', () => {
   });
 });
 
-it('installs pnpm for a package of its workspace, because Node comes without Corepack', async () => {
-  const top = projectWith({ 'pnpm-lock.yaml': '', 'pnpm-workspace.yaml': '', '.git': '', 'tests/package.json': '{}' });
-  expect((await init(path.join(top, 'tests'))).script).toMatch(/npm install --global .*corepack && pnpm install/);
+const WORKSPACE = { 'package.json': '{"workspaces": ["store"]}' };
+
+it.each([
+  [{ 'pnpm-lock.yaml': '', 'pnpm-workspace.yaml': '' }, /^cd \.\. && npm install --global .*corepack && pnpm install/],
+  [{ ...WORKSPACE, 'yarn.lock': '' }, /^cd \.\. && .*yarn install/],
+  [{ ...WORKSPACE, 'package-lock.json': '' }, /^cd \.\. && npm ci/],
+  [{ ...WORKSPACE, 'bun.lock': '' }, /^cd \.\. && .*bun install/],
+  [{ ...WORKSPACE, 'yarn.lock': '', 'store/package-lock.json': '' }, /^npm ci/],
+  [{ 'package-lock.json': '' }, /^npm install\n/],
+])("installs by the lock file of the project's workspace: %j", async (files, command) => {
+  const inFolder = Object.entries(files).map(([name, text]) => [`js/${name}`, text]);
+  const top = projectWith({ ...Object.fromEntries(inFolder), '.git': '', 'js/store/package.json': '{}' });
+  expect((await init(path.join(top, 'js/store'))).script).toMatch(command);
 });
 
 it('has Yarn write node_modules, from which the workflow runs Ordeal', async () => {

@@ -6,12 +6,13 @@
 import { existsSync } from 'node:fs';
 import path from 'node:path';
 import { z } from 'zod';
-import { isInside } from '../../runtime/slashes.ts';
+import { isInside, relativePath } from '../../runtime/slashes.ts';
 import { readTextFile } from '../../runtime/text-file.ts';
 import { splitCommand } from '../../systems/maelstrom/node-programs.ts';
 import { isFileName } from '../spec/file-name.ts';
 import { findGoBuildCommands } from './go-build.ts';
 import type { TestTarget } from './project.ts';
+import { listAncestors } from './root.ts';
 import { readSystemSources } from './yaml-system.ts';
 
 /** Ubuntu's packages, by the name of a built-in system or of a program that a system file starts. */
@@ -41,17 +42,24 @@ const ALLOW_NAMESPACES = 'sudo sysctl -w kernel.apparmor_restrict_unprivileged_u
 
 /** Corepack runs the project's version of pnpm or Yarn. --force replaces the runner's own `yarn`. */
 const INSTALL_COREPACK = 'npm install --global --force corepack';
-const PNPM_INSTALL = `${INSTALL_COREPACK} && pnpm install --frozen-lockfile`;
-/** Commands by the file that calls for them. Only the first that applies is used. */
+/** Commands by the lock file that calls for them. Only the first that applies is used. */
 const PACKAGE_MANAGERS = [
+  ['pnpm-lock.yaml', `${INSTALL_COREPACK} && pnpm install --frozen-lockfile`],
   // By default, Yarn writes no node_modules, from which the workflow runs Ordeal.
   ['yarn.lock', `${INSTALL_COREPACK} && YARN_NODE_LINKER=node-modules yarn install`],
   ['package-lock.json', 'npm ci'],
+  ['npm-shrinkwrap.json', 'npm ci'],
+  ['bun.lock', 'npm install --global bun && bun install --frozen-lockfile'],
 ] as const;
 const PIP_INSTALL = 'python3 -m pip install -r requirements.txt';
 
 const names = z.record(z.string(), z.unknown()).optional();
-const manifestSchema = z.object({ scripts: names, dependencies: names, devDependencies: names });
+const manifestSchema = z.object({
+  scripts: names,
+  dependencies: names,
+  devDependencies: names,
+  workspaces: z.unknown().optional(),
+});
 
 /** The project's package.json; empty if it is missing or unreadable. */
 export function readPackageJson(root: string): z.output<typeof manifestSchema> {
@@ -62,10 +70,18 @@ export function readPackageJson(root: string): z.output<typeof manifestSchema> {
   }
 }
 
-/** The packages of a workspace share the lock file at the top. */
-function usesPnpm(root: string, repositoryRoot: string): boolean {
-  const folders = existsSync(path.join(repositoryRoot, 'pnpm-workspace.yaml')) ? [root, repositoryRoot] : [root];
-  return folders.some((folder) => existsSync(path.join(folder, 'pnpm-lock.yaml')));
+/** Installs in the folder of the nearest lock file. That of another package counts only if it heads a workspace. */
+function chooseInstallCommand(root: string, repositoryRoot: string): string {
+  const has = (folder: string, file: string): boolean => existsSync(path.join(folder, file));
+  const ancestors = listAncestors(root);
+  const folders = ancestors.slice(0, ancestors.indexOf(repositoryRoot) + 1);
+  const ownPackage = folders.find((folder) => has(folder, 'package.json')) ?? root;
+  for (const folder of folders) {
+    if (folder !== ownPackage && !has(folder, 'pnpm-workspace.yaml') && !readPackageJson(folder).workspaces) continue;
+    const [, command] = PACKAGE_MANAGERS.find(([lockFile]) => has(folder, lockFile)) ?? [];
+    if (command !== undefined) return folder === root ? command : `cd ${relativePath(root, folder)} && ${command}`;
+  }
+  return 'npm install';
 }
 
 export function buildInstallCommands(
@@ -74,10 +90,7 @@ export function buildInstallCommands(
   targets: readonly TestTarget[],
   hasNamespaces = false,
 ): string[] {
-  const applies = ([file]: readonly [string, string]): boolean => existsSync(path.join(root, file));
-  const install = usesPnpm(root, repositoryRoot)
-    ? PNPM_INSTALL
-    : (PACKAGE_MANAGERS.find(applies)?.[1] ?? 'npm install');
+  const install = chooseInstallCommand(root, repositoryRoot);
   const systems = targets.flatMap(({ system }) => system ?? []);
   if (systems.length === 0) return [install];
   const sourceOf = (file: string): string[] => readSystemSources(path.resolve(root, file)).map(({ text }) => text);
