@@ -1,6 +1,6 @@
 /** Turns a fatal error into a message and an exit code. */
 
-import { EXIT_USAGE, exitCodeOf } from '../history/outcome.ts';
+import { EXIT_INTERRUPTED, EXIT_USAGE, exitCodeOf } from '../history/outcome.ts';
 import { StoreError } from '../history/store/store-error.ts';
 import { InputError } from '../trial/input-error.ts';
 import { printProblem, printStderr } from './output/print.ts';
@@ -17,6 +17,11 @@ const USAGE_ERROR_CODES: readonly StoreError['code'][] = [
   'no-such-trial',
 ];
 
+/** A shutdown request ended the command before it had anything to judge. */
+export class InterruptedError extends Error {
+  override readonly name = 'InterruptedError';
+}
+
 /**
  * Prints one line for errors that the user can fix. Prints a stack only for internal errors, and only with ORDEAL_DEBUG
  * set.
@@ -32,5 +37,5 @@ export function reportFatalError(error: unknown): number {
   const hasErrorCode = 'code' in failure && typeof failure.code === 'string';
   if (hasErrorCode || process.env.ORDEAL_DEBUG === undefined) printProblem(failure.message);
   else printStderr(`ordeal: ${failure.stack}\n`);
-  return exitCodeOf('broken');
+  return error instanceof InterruptedError ? EXIT_INTERRUPTED : exitCodeOf('broken');
 }

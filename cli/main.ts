@@ -49,8 +49,8 @@ export async function main(argv: readonly string[]): Promise<number> {
   } catch (error) {
     // Commander has already printed the usage error.
     if (error instanceof CommanderError && error.exitCode === 0) return 0;
-    if (error instanceof CommanderError && argv[0] === 'nightly')
-      (await import('./nightly/output.ts')).writeUsageErrorSummary(argv, error.message);
+    if (error instanceof CommanderError && (argv[0] === 'nightly' || argv[0] === 'merge'))
+      await (await import('./nightly/output.ts')).writeUsageErrorSummary(argv, error);
     const failureCode = error instanceof CommanderError ? EXIT_USAGE : reportFatalError(error);
     return argv.includes('--bisect') ? EXIT_STOPS_BISECT : failureCode;
   }

@@ -7,18 +7,17 @@ import { DEFAULT_OUT } from '../reports/nightly/default-out.ts';
 import { nightlyExitCodeOf } from '../reports/nightly/outcome.ts';
 import { carryUnreplayedFailures } from '../series/nightly/failures/open-failures.ts';
 import { copyShardFiles, importViolations, mergeShards, readShards } from '../series/nightly/merge.ts';
-import { prepareOutputDirectory } from '../series/nightly/out-directory.ts';
 import { startPublisher } from '../series/nightly/publisher.ts';
 import { InputError } from '../trial/input-error.ts';
 import { isWithinOutput } from '../trial/write-file.ts';
 import { createVerboseOption, DEFAULT_RESULTS_FOLDER } from './flags/parsers.ts';
 import { readUtcDate } from './nightly/command.ts';
-import { printNightlyRun, withErrorSummary } from './nightly/output.ts';
+import { createRequireEarlierOption, type EarlierRunsFlags, requireEarlierRuns } from './nightly/earlier-runs.ts';
+import { printNightlyRun, withOutputDirectory } from './nightly/output.ts';
 import { formatExamples, type HelpExample } from './output/help-text.ts';
 
-interface MergeFlags {
+interface MergeFlags extends EarlierRunsFlags {
   readonly out: string;
-  readonly store: string;
   readonly shards?: number;
   readonly json?: boolean;
   readonly verbose?: boolean;
@@ -42,6 +41,7 @@ export function createMergeCommand(setExitCode: (exitCode: number) => void): Com
     .argument('<dir...>', 'directories that `ordeal nightly --shard` wrote')
     .option('--out <dir>', 'directory for the merged pages and files', DEFAULT_OUT)
     .option('--store <dir>', 'the results folder, which records earlier nightly runs', DEFAULT_RESULTS_FOLDER)
+    .addOption(createRequireEarlierOption())
     .option(
       '--shards <n>',
       'expected number of shards; reports a broken nightly run even if all are missing',
@@ -57,14 +57,13 @@ export function createMergeCommand(setExitCode: (exitCode: number) => void): Com
         throw new InputError(
           `--out ${flags.out} holds ${inside}, one of the directories to be joined: give another one`,
         );
-      setExitCode(await withErrorSummary(flags.out, (onPrepared) => runMerge(directories, flags, onPrepared)));
+      setExitCode(await withOutputDirectory(flags.out, () => runMerge(directories, flags)));
     });
 }
 
-function runMerge(directories: readonly string[], flags: MergeFlags, onPrepared: () => void): number {
+function runMerge(directories: readonly string[], flags: MergeFlags): number {
+  requireEarlierRuns(flags);
   const shards = readShards(directories, flags.shards ?? null);
-  prepareOutputDirectory(flags.out);
-  onPrepared();
   using runLog = openNightlyRunLog(flags.store, 'write');
   const merged = mergeShards(shards, (date) => runLog.claimId(date), readUtcDate());
   copyShardFiles(shards, flags.out);

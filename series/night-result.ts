@@ -8,7 +8,7 @@ import { tryReadText } from '../runtime/optional-files.ts';
 import { InputError } from '../trial/input-error.ts';
 
 export const RESULT_FILE = 'result.json';
-/** Where a nightly run that cannot start puts the earlier results, so that nobody takes them for its own. */
+/** Where a nightly run keeps the earlier results until it has its own. */
 export const PREVIOUS_RUN_FOLDER = 'previous-night';
 const RESULT_BYTES_MAX = 200_000_000;
 const PROBLEM_CHARS_MAX = 1000;

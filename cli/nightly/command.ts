@@ -14,7 +14,6 @@ import { discoverWorkloads } from '../../series/nightly/discover-workloads.ts';
 import { recallFailures } from '../../series/nightly/failures/memory.ts';
 import { readTestedCode } from '../../series/nightly/failures/tested-code.ts';
 import { loadNightlyInputs } from '../../series/nightly/load-inputs.ts';
-import { prepareOutputDirectory } from '../../series/nightly/out-directory.ts';
 import { planNightlyRun, type Shard, selectShard } from '../../series/nightly/plan.ts';
 import { startPublisher } from '../../series/nightly/publisher.ts';
 import type { QueuedNightlyRun } from '../../series/nightly/queue/sender.ts';
@@ -32,17 +31,17 @@ import { withInterruptibleRunner } from '../interruptible.ts';
 import { formatExamples, type HelpExample } from '../output/help-text.ts';
 import { print, printJson, printProblem, printStderr } from '../output/print.ts';
 import { onShutdownRequest } from '../shutdown.ts';
-import { describePlan, printNightlyRun, withErrorSummary } from './output.ts';
+import { createRequireEarlierOption, type EarlierRunsFlags, requireEarlierRuns } from './earlier-runs.ts';
+import { describePlan, printNightlyRun, withOutputDirectory } from './output.ts';
 import { createNightlyProgress } from './progress.ts';
 
-interface NightlyFlags {
+interface NightlyFlags extends EarlierRunsFlags {
   readonly system?: string;
   readonly node?: string;
   readonly workload?: string;
   readonly config?: string;
   readonly budget?: number;
   readonly out: string;
-  readonly store: string;
   readonly seedOf?: string;
   readonly date?: string;
   readonly queue?: string;
@@ -88,6 +87,7 @@ export function createNightlyCommand(setExitCode: (exitCode: number) => void): C
     .option('--node <program>', "the Maelstrom node to test in place of the configuration's system")
     .option('--workload <name>', "what its clients do in place of the configuration's workloads: a name or a file")
     .option('--store <dir>', 'the results folder, which records earlier nightly runs', DEFAULT_RESULTS_FOLDER)
+    .addOption(createRequireEarlierOption())
     .option('--seed-of <date>', 'use the plan of this date, such as 2026-11-20 (default: today, UTC)', parseDateFlag)
     .option('--date <date>', 'the date that simulated servers and programs see, as for run; regressions keep their own')
     .option('--shard <i/n>', 'the i-th of n parts of the plan, for n machines', parseShardFlag)
@@ -109,12 +109,12 @@ export function createNightlyCommand(setExitCode: (exitCode: number) => void): C
     .addHelpText('after', formatExamples(EXAMPLES))
     .addHelpText('after', HELP_NOTES)
     .action(async (flags: NightlyFlags) => {
-      const run = (onPrepared?: () => void): Promise<number> => runNightly(flags, onPrepared);
-      setExitCode(await (flags.dryRun ? run() : withErrorSummary(flags.out, run)));
+      setExitCode(await (flags.dryRun ? runNightly(flags) : withOutputDirectory(flags.out, () => runNightly(flags))));
     });
 }
 
-async function runNightly(flags: NightlyFlags, onPrepared?: () => void): Promise<number> {
+async function runNightly(flags: NightlyFlags): Promise<number> {
+  requireEarlierRuns(flags);
   await buildStore(flags);
   const startedAt = performance.now();
   const { file, config: configured, regressions, notes } = await loadNightlyInputs(flags);
@@ -149,8 +149,6 @@ async function runNightly(flags: NightlyFlags, onPrepared?: () => void): Promise
     return isInterrupted ? EXIT_INTERRUPTED : 0;
   }
   for (const item of plan.items) if (item.kind === 'trial') requireHostSupport(item.spec);
-  prepareOutputDirectory(flags.out);
-  onPrepared?.();
   const planningMs = performance.now() - startedAt;
   if (flags.verbose && !flags.quiet) printStderr(describePlan(plan, shard));
   const progress = createNightlyProgress(flags);

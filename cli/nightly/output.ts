@@ -4,7 +4,8 @@
  * again, as `untested`.
  */
 
-import { appendFileSync } from 'node:fs';
+import { appendFileSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
 import { parseArgs } from 'node:util';
 import { textsOf } from '../../history/gaps/gap.ts';
 import { formatAnnotations } from '../../reports/nightly/annotations.ts';
@@ -16,46 +17,40 @@ import { renderProblem, renderSummary } from '../../reports/nightly/summary.ts';
 import { systemsOf } from '../../reports/nightly/systems.ts';
 import { escapeToOneLine } from '../../runtime/escape-invisible.ts';
 import { maskSecrets } from '../../runtime/secrets/mask.ts';
-import { buildFailureJson, unlockOutputDirectory, writeOnlySummary } from '../../series/nightly/out-directory.ts';
+import { buildFailureJson, claimOutputDirectory } from '../../series/nightly/out-directory.ts';
 import type { NightlyPlan, Shard } from '../../series/nightly/plan.ts';
+import { isWithinOutput } from '../../trial/write-file.ts';
 import { print, printJson, printProblem, printStderr } from '../output/print.ts';
 import { formatNightlyRun, type NightlyOutputFlags } from './result.ts';
 
-/**
- * Calls `run`, and writes a summary of the error for CI if it throws. `run` calls `onPrepared` once `out` no longer
- * holds the results of an earlier nightly run.
- */
-export async function withErrorSummary(
-  out: string,
-  run: (onPrepared: () => void) => number | Promise<number>,
-): Promise<number> {
-  let isPrepared = false;
+/** Claims `out` before `run` does anything else. If either throws, writes a summary of the error for CI. */
+export async function withOutputDirectory(out: string, run: () => number | Promise<number>): Promise<number> {
+  let claim: Disposable | undefined;
   try {
-    return await run(() => {
-      isPrepared = true;
-    });
+    claim = claimOutputDirectory(out);
+    return await run();
   } catch (error) {
-    writeErrorSummary(out, error instanceof Error ? error.message : String(error), isPrepared);
+    const summary = renderProblem(maskSecrets(error instanceof Error ? error.message : String(error)));
+    appendStepSummary(summary);
+    try {
+      if (claim !== undefined) writeFileSync(join(out, 'summary.md'), summary);
+    } catch {
+      // The disk may be full. The first error is the one to report.
+    }
     throw error;
   } finally {
-    if (isPrepared) unlockOutputDirectory(out);
+    claim?.[Symbol.dispose]();
   }
 }
 
 /** Writes the summary for a command line that could not be parsed, so that CI does not show that of an earlier run. */
-export function writeUsageErrorSummary(args: readonly string[], problem: string): void {
-  const { values } = parseArgs({ args: [...args], options: { out: { type: 'string' } }, strict: false });
-  if (!values['dry-run']) writeErrorSummary(typeof values.out === 'string' ? values.out : DEFAULT_OUT, problem, false);
-}
-
-function writeErrorSummary(out: string, problem: string, hasResults: boolean): void {
-  const summary = renderProblem(maskSecrets(problem));
-  appendStepSummary(summary);
-  try {
-    writeOnlySummary(out, summary, hasResults);
-  } catch {
-    // The directory is unwritable or not ours. The first error is the one to report.
-  }
+export async function writeUsageErrorSummary([command, ...args]: readonly string[], error: Error): Promise<void> {
+  const options = { out: { type: 'string' }, store: { type: 'string' } } as const;
+  const { values, positionals } = parseArgs({ args, options, strict: false });
+  const out = typeof values.out === 'string' ? values.out : DEFAULT_OUT;
+  const holdsShard = command === 'merge' && positionals.some((directory) => isWithinOutput(out, directory));
+  // The caller has reported the error.
+  if (!values['dry-run'] && !holdsShard) await withOutputDirectory(out, () => Promise.reject(error)).catch(() => {});
 }
 
 /** Prints a finished nightly run. On GitHub Actions, also writes annotations and the step summary. */

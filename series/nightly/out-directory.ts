@@ -1,6 +1,6 @@
-/** A nightly run's output directory. Preparing it leaves unrelated files alone, and every write is atomic. */
+/** A nightly run's output directory. Claiming it leaves unrelated files alone, and every write is atomic. */
 
-import { existsSync, readdirSync, realpathSync, renameSync, rmdirSync, rmSync, writeFileSync } from 'node:fs';
+import { existsSync, readdirSync, realpathSync, renameSync, rmSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { textsOf } from '../../history/gaps/gap.ts';
 import { makeDirectory } from '../../history/store/directory.ts';
@@ -28,24 +28,31 @@ const TOP_FILES: { readonly [name: string]: (text: string) => boolean } = {
   'index.html': isStaticPage,
   [RESULT_FILE]: (text) => /"format": ?"ordeal-night /.test(text),
 };
-/** A report or a bundle in the result of any release. The groups are its shard's folder and its trial's name. */
-const LISTED_TRIAL = /"(shards\/\d+\/)?(?:reports|bundles)\/(\w[\w+.-]*)\.(?:html|ordeal)"/g;
+/** A report, a bundle or a spec in the result of any release. The groups are its shard's folder and its name. */
+const LISTED_TRIAL = /"(shards\/\d+\/)?(?:reports|bundles)\/(\w[\w+.-]*)\.(?:html|ordeal|json)"/g;
 /** Names the process that uses the directory. Otherwise one run's pass could overwrite another's violation. */
 const LOCK_FILE = '.lock.tmp';
 
 /**
- * Creates the directory, or removes what an earlier nightly run wrote there. It stays locked until
- * `unlockOutputDirectory`, or until this process ends. Throws InputError.
+ * Creates and locks the directory, and moves an earlier run's results aside, so that nobody takes them for this run's,
+ * however it ends. Disposing of the result unlocks the directory. Throws InputError.
  */
-export function prepareOutputDirectory(directory: string): void {
+export function claimOutputDirectory(directory: string): Disposable {
+  const lockFile = join(directory, LOCK_FILE);
   try {
-    claimDirectory(directory);
-    const lock = JSON.stringify({ ...identifyThisProcess(), lockedAt: Date.now() });
-    writeFileSync(join(directory, LOCK_FILE), lock, { flag: 'wx' });
-    const previous = listOutput(join(directory, PREVIOUS_RUN_FOLDER)).map((name) => join(PREVIOUS_RUN_FOLDER, name));
-    for (const name of [...previous, ...listOutput(directory)]) {
-      rmSync(join(directory, name), { recursive: true });
-      removeEmptyParents(directory, name);
+    makeDirectory(directory);
+    removeStaleLock(directory);
+    requireNoUnrelatedFiles(directory);
+    writeFileSync(lockFile, JSON.stringify({ ...identifyThisProcess(), lockedAt: Date.now() }), { flag: 'wx' });
+    const hasResults = existsSync(join(directory, RESULT_FILE));
+    if (hasResults) removePreviousResults(directory);
+    for (const name of listOutput(directory)) {
+      if (hasResults) {
+        const target = join(directory, PREVIOUS_RUN_FOLDER, name);
+        makeDirectory(dirname(target));
+        renameSync(join(directory, name), target);
+      }
+      removeOutput(directory, name);
     }
     // If the run dies before its first result, the next one still recognises the directory by this file.
     writeFileSync(join(directory, 'summary.md'), renderProblem('it ended before its first result'));
@@ -53,10 +60,7 @@ export function prepareOutputDirectory(directory: string): void {
     if (error instanceof InputError) throw error;
     throw createWriteError(directory, error, 'give --out another directory');
   }
-}
-
-export function unlockOutputDirectory(directory: string): void {
-  rmSync(join(directory, LOCK_FILE), { force: true });
+  return { [Symbol.dispose]: () => rmSync(lockFile, { force: true }) };
 }
 
 /** Throws InputError if another process still holds the lock. */
@@ -69,16 +73,11 @@ function removeStaleLock(directory: string): void {
     throw new InputError(
       `another nightly run (process ${holder.pid}) is writing to ${directory}: give --out another directory`,
     );
-  unlockOutputDirectory(directory);
+  rmSync(join(directory, LOCK_FILE), { force: true });
 }
 
-/**
- * Creates the directory. Throws InputError if it is in use, or holds only unrelated files, or one that a nightly run
- * would overwrite.
- */
-function claimDirectory(directory: string): void {
-  makeDirectory(directory);
-  removeStaleLock(directory);
+/** Throws InputError if the directory holds only unrelated files, or one that a nightly run would overwrite. */
+function requireNoUnrelatedFiles(directory: string): void {
   const own = listOutput(directory);
   const others = readdirSync(directory).filter((name) => !own.includes(name) && !name.endsWith('.tmp'));
   const unrelated = others.find((name) => own.length === 0 || Object.hasOwn(TOP_FILES, name));
@@ -96,6 +95,7 @@ function listOutput(directory: string): string[] {
   const result = topFiles.includes(RESULT_FILE) ? (tryReadText(join(directory, RESULT_FILE)) ?? '') : '';
   const listed = [...result.matchAll(LISTED_TRIAL)].flatMap(([, shard = '', trial]) => [
     `${shard}bundles/${trial}.ordeal`,
+    `${shard}bundles/${trial}.json`,
     `${shard}reports/${trial}.html`,
     `${shard}reports/${trial}/log.txt`,
     `${shard}reports/${trial}/nodes`,
@@ -106,28 +106,16 @@ function listOutput(directory: string): string[] {
   return [...new Set(listed.filter(isPresent)), ...topFiles];
 }
 
-function removeEmptyParents(directory: string, name: string): void {
+/** Also removes the folders that this leaves empty. */
+function removeOutput(directory: string, name: string): void {
+  rmSync(join(directory, name), { recursive: true, force: true });
   const parent = dirname(name);
-  if (parent === '.' || readdirSync(join(directory, parent)).length > 0) return;
-  rmdirSync(join(directory, parent));
-  removeEmptyParents(directory, parent);
+  if (parent !== '.' && readdirSync(join(directory, parent)).length === 0) removeOutput(directory, parent);
 }
 
-/**
- * Writes the summary of a run that could not finish. Unless it `hasResults`, those in the directory are an earlier
- * run's, and are moved aside.
- */
-export function writeOnlySummary(directory: string, summary: string, hasResults: boolean): void {
-  claimDirectory(directory);
-  if (!hasResults && existsSync(join(directory, RESULT_FILE))) {
-    for (const name of listOutput(directory)) {
-      const target = join(directory, PREVIOUS_RUN_FOLDER, name);
-      makeDirectory(dirname(target));
-      renameSync(join(directory, name), target);
-      removeEmptyParents(directory, name);
-    }
-  }
-  writeFileSync(join(directory, 'summary.md'), summary);
+function removePreviousResults(directory: string): void {
+  for (const name of listOutput(join(directory, PREVIOUS_RUN_FOLDER)))
+    removeOutput(directory, join(PREVIOUS_RUN_FOLDER, name));
 }
 
 /** A failure as it appears in JSON output. `out` is the path of the output directory, for the bisect command. */
@@ -147,7 +135,7 @@ export function buildFailureJson(run: NightlyRun, failure: NightlyFailure, out?:
 
 /**
  * Writes the JUnit file, summary, page and result, each atomically. The result comes last, as it signals that the
- * others exist.
+ * others exist. They replace the results that were moved aside.
  */
 export function writeNightlyOutput(directory: string, page: NightlyPage): void {
   const { run, failures, gone, open, gaps } = page;
@@ -167,8 +155,11 @@ export function writeNightlyOutput(directory: string, page: NightlyPage): void {
     ['index.html', renderIndex(page)],
     [RESULT_FILE, `${JSON.stringify(result, null, 1)}\n`],
   ];
+  // A build that cleans the project may have removed it.
+  makeDirectory(directory);
   for (const [name, text] of files) {
     writeFileSync(join(directory, `${name}.tmp`), text);
     renameSync(join(directory, `${name}.tmp`), join(directory, name));
   }
+  removePreviousResults(directory);
 }

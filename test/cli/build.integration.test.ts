@@ -1,10 +1,15 @@
-import { writeFileSync } from 'node:fs';
+import { spawn } from 'node:child_process';
+import { once } from 'node:events';
+import { existsSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, it } from 'vitest';
 import { parse } from 'yaml';
 import { addBuildKey } from '../../trial/project/templates.ts';
+import { hasEnded } from '../../world/processes/supervisor/process-tree.ts';
 import { lacks } from '../needs.ts';
 import { inProcessShellIn, projectWith, read } from '../project/projects.ts';
+import { until } from '../until.ts';
+import { COMMAND } from './command.ts';
 
 it.each(['run', 'hunt', 'repro latest', 'shrink latest', 'corpus run', 'nightly', 'compare a b', 'isolation'])(
   '"%s" builds before it loads the system, and is broken if that fails',
@@ -18,6 +23,23 @@ it.skipIf(lacks('linux'))("the build runs in the project's root, and fails with 
   const root = projectWith({ 'ordeal.yaml': 'build: |\n  echo built >> log\n  false\n  true', 'src/main.c': '' });
   await inProcessShellIn(join(root, 'src'))('run', 4);
   expect(read(root, 'log')).toBe('built\n');
+});
+
+it.skipIf(lacks('linux')).each([
+  ['nightly', 'SIGTERM'],
+  ['run', 'SIGINT'],
+] as const)('"%s" ends its build on %s, also an orphan that ignores signals', async (command, signal) => {
+  const root = projectWith({
+    'ordeal.yaml': 'build: sh build.sh',
+    'build.sh': `(trap '' INT TERM; sleep 600 & echo $! > pids); echo $$ >> pids; touch begun; exec sleep 600`,
+    'ordeal-nightly/summary.md': '## Ordeal: PASS',
+  });
+  const child = spawn(process.execPath, [COMMAND, command], { cwd: root, stdio: 'ignore' });
+  await until(() => existsSync(join(root, 'begun')), 'the build');
+  expect(read(root, 'ordeal-nightly/summary.md').includes('PASS')).toBe(command !== 'nightly');
+  child.kill(signal);
+  expect(await once(child, 'exit')).toEqual([130, null]);
+  await until(() => read(root, 'pids').trim().split('\n').map(Number).every(hasEnded), "the build's end");
 });
 
 it("--build replaces the project's command", async () => {
