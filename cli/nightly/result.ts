@@ -16,6 +16,7 @@ export interface NightlyOutputFlags {
 }
 
 const ROW_LABELS: { readonly [label in NightlyNote['label']]: string } = {
+  memory: 'memory',
   'no verdict': 'problem',
   'not finished': 'stopped',
   'not shrunk': 'shrink',

@@ -4,6 +4,7 @@
  */
 
 import { capitalize } from '../wording.ts';
+import { NO_EARLIER_RUNS } from './gaps.ts';
 import { effectiveOutcomeOf, nightlyOutcomeOf } from './outcome.ts';
 import { outlineFailure } from './outline.ts';
 import type { NightlyPage } from './page-data.ts';
@@ -22,7 +23,7 @@ export function formatAnnotations(page: NightlyPage): string[] {
   const outcome = nightlyOutcomeOf(run);
   const isGreen = outcome === 'pass' && !run.interrupted;
   const errors = isGreen ? [] : [formatWorkflowCommand('error', `Ordeal: ${outcome}`, formatNightlyHeadline(run))];
-  const warnings: string[] = [];
+  const warnings = page.hasEarlierRuns ? [] : [formatWorkflowCommand('warning', 'Ordeal', capitalize(NO_EARLIER_RUNS))];
   for (const failure of failures) {
     const { example, name, headline, whyOpen, expectation, repro, details, sightings } = outlineFailure(run, failure);
     const isError = ['violation', 'broken'].includes(effectiveOutcomeOf(example));

@@ -3,6 +3,7 @@
  * the work for which there was no time.
  */
 
+import type { GapCode } from '../../history/gaps/catalogue.ts';
 import { combineGaps, createGap, decodeGaps, expecting, findGaps, type Gap } from '../../history/gaps/gap.ts';
 import type { NightlyItem, NightlyRun } from '../../history/store/nightly-run.ts';
 import { truncateMiddle } from '../wording.ts';
@@ -10,6 +11,18 @@ import { systemsOf } from './systems.ts';
 
 /** An item is shortened before it runs, and its result then replaces the codes. So it stores only this text. */
 export const SHORTENED_TRIALS = expecting('items', ['trials of full length']);
+
+export const NO_EARLIER_RUNS =
+  'no earlier nightly run was read; unless this is the first, the results folder was lost, with its open failures';
+
+/** The gaps whose remedy is a larger budget. */
+const BUDGET_GAPS: readonly string[] = ['items', 'scenarios', 'shapes'] satisfies GapCode[];
+
+/** More time would not have helped a run that was interrupted or killed, or that has such a shard. */
+function dropBudgetAdviceIfStopped({ interrupted, endedAt, items }: NightlyRun, gaps: Gap[]): Gap[] {
+  const isStopped = interrupted || endedAt === null || items.some(({ id, shard }) => id === `shard/${shard}`);
+  return gaps.map((gap) => (isStopped && BUDGET_GAPS.includes(gap.code) ? { ...gap, remedy: '' } : gap));
+}
 
 export function listNightlyGaps(run: NightlyRun): Gap[] {
   const systems = systemsOf(run);
@@ -19,7 +32,7 @@ export function listNightlyGaps(run: NightlyRun): Gap[] {
     ),
   );
   const noHunt = run.noHunt === 'off' ? createGap('no-hunt') : expecting('items', ['the hunt']);
-  return [...(run.noHunt === undefined ? [] : [noHunt]), ...systemGaps];
+  return dropBudgetAdviceIfStopped(run, [...(run.noHunt === undefined ? [] : [noHunt]), ...systemGaps]);
 }
 
 function listSystemGaps(run: NightlyRun, system: string): Gap[] {
@@ -48,10 +61,10 @@ export function listNightlyOmissions(run: NightlyRun): Gap[] {
     }),
   );
   const hasCanary = run.items.some(({ kind }) => kind === 'canary');
-  return [
+  return dropBudgetAdviceIfStopped(run, [
     ...findGaps([expecting('items', describeOmittedItems(run)), !hasCanary && createGap('no-canary')]),
     ...ofItems,
-  ];
+  ]);
 }
 
 /** Names the first item that did not run, and the first for which the plan had no room, and counts the others. */

@@ -22,6 +22,7 @@ const TREND_RUNS = 60;
 
 export interface NightlyPage {
   readonly run: NightlyRun;
+  readonly hasEarlierRuns: boolean;
   readonly failures: readonly NightlyFailure[];
   /** Earlier failures that have been shown to be gone. */
   readonly gone: readonly EarlierFailure[];
@@ -50,6 +51,7 @@ export function buildNightlyPage(
   const gone = findGoneFailures(run, earlier, lookback);
   return {
     run,
+    hasEarlierRuns: allEarlier.some(({ id }) => id !== run.id),
     failures: groupFailures(run, earlier, lookback),
     gone,
     closed: gone.filter(({ closedBy, fingerprint }) => closedBy === run.id && fingerprint.outcome === 'violation'),

@@ -42,6 +42,17 @@ const skipped = buildItem({
 });
 const mixed = buildNightlyRun(9, [canary, buildItem(), excused, undecided, broken, stale, skipped]);
 
+it.each([
+  ['ended', {}, true],
+  ['was interrupted', { interrupted: true }, false],
+  ['was killed', { endedAt: null }, false],
+  ['has a killed shard', { items: [skipped, { ...broken, id: 'shard/2', shard: 2 }] }, false],
+])('only a night that ended advises a larger budget for what did not run: it %s', (_, change, isAdvised) => {
+  const summary = renderSummary(buildNightlyPage(buildNightlyRun(9, [buildItem(), skipped], change), []));
+  expect(summary).toContain('trial/skipped (not run)');
+  expect(summary.includes('Raise --budget')).toBe(isAdvised);
+});
+
 it('a doubt about a fault stands beside the verdict, before what was not tried', () => {
   const doubt = createGap('bypass-unseen', ['n1']);
   const untried = [createGap('no-hunt'), expecting('faults', ['kill']), expecting('items', ['a trial'])];
@@ -74,7 +85,7 @@ describe('a night with mixed outcomes', () => {
   });
 
   it('annotates the worst failure first, and only warns of undecided and expected ones', () => {
-    const lines = formatAnnotations(buildNightlyPage(mixed, [])).slice(1);
+    const lines = formatAnnotations(buildNightlyPage(mixed, [buildNightlyRun(8, [])])).slice(1);
     expect(lines.map((line) => line.replace(/^::(\w+) .*::trial\/(\w+).*/, '$1 $2'))).toEqual([
       'error stale',
       'error broken',
@@ -110,7 +121,7 @@ describe('a night with mixed outcomes', () => {
 it('an interrupted night is incomplete and annotated as an error, even if all passed', () => {
   const interrupted = buildNightlyRun(9, [buildItem()], { interrupted: true });
   expect(isComplete(interrupted)).toBe(false);
-  expect(formatAnnotations(buildNightlyPage(interrupted, []))).toEqual([
+  expect(formatAnnotations(buildNightlyPage(interrupted, [buildNightlyRun(8, [])]))).toEqual([
     expect.stringMatching(/^::error.*Interrupted/),
   ]);
 });

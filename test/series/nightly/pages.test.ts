@@ -91,7 +91,9 @@ describe('the JUnit file', () => {
 describe('the annotations', () => {
   it('are one line each, and recorded text cannot inject a command', () => {
     const lines = formatAnnotations(
-      buildNightlyPage(buildNightlyRun(1, [hunt, hostile, buildFailedItem('vacuous', HOSTILE)]), []),
+      buildNightlyPage(buildNightlyRun(1, [hunt, hostile, buildFailedItem('vacuous', HOSTILE)]), [
+        buildNightlyRun(0, []),
+      ]),
     );
     expect(lines).toHaveLength(3);
     for (const line of lines) {
@@ -101,7 +103,7 @@ describe('the annotations', () => {
   });
 
   it('are omitted for a pass, and capped at the number that GitHub shows', () => {
-    expect(formatAnnotations(buildNightlyPage(buildNightlyRun(1, [hunt]), []))).toEqual([]);
+    expect(formatAnnotations(buildNightlyPage(buildNightlyRun(1, [hunt]), [buildNightlyRun(0, [])]))).toEqual([]);
     const words = ['aa', 'bb', 'cc', 'dd', 'ee', 'ff', 'gg', 'hh', 'ii', 'jj', 'kk', 'll', 'mm'];
     const lines = formatAnnotations(
       buildNightlyPage(
@@ -109,7 +111,7 @@ describe('the annotations', () => {
           1,
           words.map((word) => buildFailedItem('violation', word)),
         ),
-        [],
+        [buildNightlyRun(0, [])],
       ),
     );
     expect(lines).toHaveLength(10);
