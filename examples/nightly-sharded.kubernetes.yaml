@@ -1,6 +1,7 @@
 # One nightly run in 16 pods. An Indexed Job gives each pod its number in JOB_COMPLETION_INDEX, from 0. The image is any with Node 26 and a
 # project in its working directory that has Ordeal installed; all pods can write to the volume `results`. When the Job has ended, a container
 # with the same volume runs `ordeal merge /results/* --out /results-merged --store /memory`; its exit code is the run's.
+# After the first night, add --require-earlier to it, so that a lost /memory cannot hide the open failures.
 apiVersion: batch/v1
 kind: Job
 metadata: { name: ordeal-2026-11-21 }

@@ -33,6 +33,7 @@ need perl perl
 need python3 python3
 need ruby ruby
 need git git
+need jq jq
 need openssl openssl
 need fusermount3 fuse3
 need ip iproute2

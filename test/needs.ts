@@ -35,7 +35,7 @@ export type Program =
   | ('etcd' | 'redis-server' | 'postgres' | 'mariadbd' | 'nats-server' | 'patroni')
   | ('etcdctl' | 'zookeeper' | 'kazoo' | 'nginx')
   | ('cc' | 'c++' | 'musl-gcc' | 'go' | 'javac' | 'perl' | 'python3' | 'ruby' | 'rustc')
-  | ('bash' | 'gdb' | 'git' | 'openssl')
+  | ('bash' | 'gdb' | 'git' | 'jq' | 'openssl')
   | ('chromium' | 'fusermount3' | 'ip' | 'jemalloc' | 'lsof' | 'nft');
 
 interface Ability {

@@ -11,7 +11,12 @@ on:
       seed_of:
         description: repeat the cluster's plan of this date (2026-11-20); empty is today
         default: ''
+      start_afresh:
+        description: forget earlier nightly runs and their open failures
+        type: boolean
+        default: false
 permissions:
+  actions: read
   contents: read
 concurrency:
   group: nightly
@@ -31,18 +36,53 @@ jobs:
           node-version: 26
           cache: npm
       - run: npm ci
-      # The store tells new failures from those of earlier runs.
-      - uses: actions/cache/restore@v6
+      # The database holds the open failures. If a run has saved one and it cannot be restored, Ordeal refuses to run.
+      - name: Restore open failures
+        id: restore
+        if: ${{ !inputs.start_afresh || github.run_attempt != 1 }}
+        env:
+          GH_TOKEN: ${{ github.token }}
+        run: |
+          # Finds the last save on this branch. A re-run can make it that of an old run.
+          api="repos/$GITHUB_REPOSITORY/actions"
+          runs=$(gh api -X GET "$api/workflows/$(basename "${GITHUB_WORKFLOW_REF%@*}")/runs" -f branch="$GITHUB_REF_NAME" -f per_page=100 \
+            --jq '.workflow_runs | sort_by(.updated_at) | reverse[] | select(.head_repository.id == .repository.id) | "\(.updated_at)/\(.id)"')
+          last=''
+          for run in $runs; do
+            if [[ $last > $run ]]; then break; fi
+            saves=$(gh api --paginate "$api/runs/${run#*/}/jobs?filter=all&per_page=100" \
+              --jq '.jobs[] | select(any(.steps[]?; .name == "Save open failures" and (.conclusion | IN("success", "failure")))) | "\(.completed_at) \(.run_id) \(.run_attempt)"')
+            # A re-run lists again the jobs that it did not repeat, so the first attempt wins a tie.
+            last=$(printf '%s\n' "$last" "$saves" | sort -k1,1r -k3,3n | sed -n 1p)
+          done
+          if [[ -z $last ]]; then exit 0; fi
+          read -r _ run attempt <<< "$last"
+          echo "LAST_SAVE=$run-$attempt" >> "$GITHUB_ENV"
+          if gh run download "$run" --repo "$GITHUB_REPOSITORY" --name "ordeal-data-$attempt" --dir ordeal-data; then
+            echo "downloaded=true" >> "$GITHUB_OUTPUT"
+          else
+            rm -f ordeal-data/ordeal.sqlite*
+          fi
+      # The cache has a spare copy, because "Re-run all jobs" deletes a run's artifacts.
+      - if: steps.restore.outcome == 'success' && !steps.restore.outputs.downloaded
+        uses: actions/cache/restore@v6
         with:
           path: ordeal-data/ordeal.sqlite*
-          key: ordeal-data-${{ github.run_id }}-${{ github.run_attempt }}
-          restore-keys: ordeal-data-
+          key: ordeal-data-${{ env.LAST_SAVE }}
       - name: Nightly run
         # exec replaces the shell, so that Ordeal receives the signal when the run is cancelled.
         run: >-
           exec node bin/ordeal.mjs nightly --config .github/ordeal.yaml --out ordeal-nightly --store ordeal-data
-          ${BUDGET:+--budget "$BUDGET"} ${SEED_OF:+--seed-of "$SEED_OF"}
-      - if: always()
+          ${BUDGET:+--budget "$BUDGET"} ${SEED_OF:+--seed-of "$SEED_OF"} ${LAST_SAVE:+--require-earlier}
+      # Later runs look for this step by its name. A run without a result saves nothing.
+      - name: Save open failures
+        if: always() && hashFiles('ordeal-nightly/result.json') != ''
+        uses: actions/upload-artifact@v7
+        with:
+          name: ordeal-data-${{ github.run_attempt }}
+          path: ordeal-data/ordeal.sqlite*
+          retention-days: 30
+      - if: always() && hashFiles('ordeal-nightly/result.json') != ''
         uses: actions/cache/save@v6
         with:
           path: ordeal-data/ordeal.sqlite*

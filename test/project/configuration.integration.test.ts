@@ -62,7 +62,7 @@ it('init asks which of several systems to test, and writes a workflow that insta
   expect(parse(read(root, 'ordeal.yaml'))).toMatchObject({ system: 'etcd', workload: 'set' });
   const workflow = read(root, '.github/workflows/ordeal.yml');
   expect(workflow).toMatch(/apt-get install -y etcd-server fuse3 gdb.*pnpm install/s);
-  expect(workflow.match(/(?<=path: )ordeal-data.*/g)).toEqual(Array(2).fill('ordeal-data/ordeal.sqlite*'));
+  expect(workflow.match(/(?<=path: )ordeal-data.*/g)).toEqual(Array(3).fill('ordeal-data/ordeal.sqlite*'));
 });
 
 it('a configuration counts in the folders below it only inside a project', () => {

@@ -139,8 +139,10 @@ function formatExecOrdeal(folder: string): string {
 
 /** `folder` leads from the top of the repository to the project. */
 export function formatWorkflowTemplate(install: readonly string[], folder = ''): string {
-  const formatPath = (name: string): string => formatFlowYaml(folder === '' ? name : `${folder}/${name}`);
-  const database = formatPath('ordeal-data/ordeal.sqlite*');
+  const pathOf = (name: string): string => (folder === '' ? name : `${folder}/${name}`);
+  const database = formatFlowYaml(pathOf('ordeal-data/ordeal.sqlite*'));
+  const result = pathOf('ordeal-nightly/result.json').replaceAll("'", "''");
+  const hasResult = formatFlowYaml(`always() && hashFiles('${result}') != ''`);
   return `name: Ordeal
 on:
   schedule:
@@ -153,7 +155,12 @@ on:
       seed_of:
         description: repeat the plan of this date (2026-11-20); empty is today
         default: ''
+      start_afresh:
+        description: forget earlier nightly runs and their open failures
+        type: boolean
+        default: false
 permissions:
+  actions: read
   contents: read
 concurrency:
   group: ordeal-nightly
@@ -169,22 +176,58 @@ ${folder === '' ? '' : `    defaults:\n      run:\n        working-directory: ${
       - uses: actions/setup-node@v7
         with:
           node-version: 26
+          package-manager-cache: false
       # Ordeal is one of the project's devDependencies. Add anything else that your system needs to start.
       # The nightly run itself builds the store, with the command under "build" in ordeal.yaml.
 ${install.map((command) => `      - run: ${formatRunValue(command)}`).join('\n')}
-      # Restore the latest database to compare with earlier nightly runs. The first one starts without one.
-      - uses: actions/cache/restore@v6
+      # The database holds the open failures. If a run has saved one and it cannot be restored, Ordeal refuses to run.
+      - name: Restore open failures
+        id: restore
+        if: \${{ !inputs.start_afresh || github.run_attempt != 1 }}
+        env:
+          GH_TOKEN: \${{ github.token }}
+        run: |
+          # Finds the last save on this branch. A re-run can make it that of an old run.
+          api="repos/$GITHUB_REPOSITORY/actions"
+          runs=$(gh api -X GET "$api/workflows/$(basename "\${GITHUB_WORKFLOW_REF%@*}")/runs" -f branch="$GITHUB_REF_NAME" -f per_page=100 \\
+            --jq '.workflow_runs | sort_by(.updated_at) | reverse[] | select(.head_repository.id == .repository.id) | "\\(.updated_at)/\\(.id)"')
+          last=''
+          for run in $runs; do
+            if [[ $last > $run ]]; then break; fi
+            saves=$(gh api --paginate "$api/runs/\${run#*/}/jobs?filter=all&per_page=100" \\
+              --jq '.jobs[] | select(any(.steps[]?; .name == "Save open failures" and (.conclusion | IN("success", "failure")))) | "\\(.completed_at) \\(.run_id) \\(.run_attempt)"')
+            # A re-run lists again the jobs that it did not repeat, so the first attempt wins a tie.
+            last=$(printf '%s\\n' "$last" "$saves" | sort -k1,1r -k3,3n | sed -n 1p)
+          done
+          if [[ -z $last ]]; then exit 0; fi
+          read -r _ run attempt <<< "$last"
+          echo "LAST_SAVE=$run-$attempt" >> "$GITHUB_ENV"
+          if gh run download "$run" --repo "$GITHUB_REPOSITORY" --name "ordeal-data-$attempt" --dir ordeal-data; then
+            echo "downloaded=true" >> "$GITHUB_OUTPUT"
+          else
+            rm -f ordeal-data/ordeal.sqlite*
+          fi
+      # The cache has a spare copy, because "Re-run all jobs" deletes a run's artifacts.
+      - if: steps.restore.outcome == 'success' && !steps.restore.outputs.downloaded
+        uses: actions/cache/restore@v6
         with:
           path: ${database}
-          key: ordeal-data-\${{ github.run_id }}-\${{ github.run_attempt }}
-          restore-keys: ordeal-data-
+          key: ordeal-data-\${{ env.LAST_SAVE }}
       - name: Nightly run
         env:
           BUDGET: \${{ inputs.budget }}
           SEED_OF: \${{ inputs.seed_of }}
         # exec replaces the shell, so that Ordeal receives the signal when the run is cancelled.
-        run: ${formatExecOrdeal(folder)} nightly \${BUDGET:+--budget "$BUDGET"} \${SEED_OF:+--seed-of "$SEED_OF"} --out ordeal-nightly --store ordeal-data
-      - if: always()
+        run: ${formatExecOrdeal(folder)} nightly \${BUDGET:+--budget "$BUDGET"} \${SEED_OF:+--seed-of "$SEED_OF"} \${LAST_SAVE:+--require-earlier} --out ordeal-nightly --store ordeal-data
+      # Later runs look for this step by its name. A run without a result saves nothing.
+      - name: Save open failures
+        if: ${hasResult}
+        uses: actions/upload-artifact@v7
+        with:
+          name: ordeal-data-\${{ github.run_attempt }}
+          path: ${database}
+          retention-days: 30
+      - if: ${hasResult}
         uses: actions/cache/save@v6
         with:
           path: ${database}
@@ -193,7 +236,7 @@ ${install.map((command) => `      - run: ${formatRunValue(command)}`).join('\n')
         uses: actions/upload-artifact@v7
         with:
           name: ordeal-nightly-\${{ github.run_attempt }}
-          path: ${formatPath('ordeal-nightly')}
+          path: ${formatFlowYaml(pathOf('ordeal-nightly'))}
           include-hidden-files: true
           retention-days: 30
 `;

@@ -61,7 +61,7 @@ describe('workflows for GitHub', () => {
   it('avoid name conflicts on a rerun, by using a new name or overwriting', () => {
     for (const [name, text] of workflows)
       for (const { uses, with: given } of stepsOf(text)) {
-        if (uses?.startsWith('actions/cache/'))
+        if (uses?.startsWith('actions/cache/save'))
           expect(String(given?.key), name).toMatch(/^ordeal-data-.*github\.run_id.*github\.run_attempt/);
         if (uses?.startsWith('actions/upload-artifact')) {
           expect(name).toEqual(name);
