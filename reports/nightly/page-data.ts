@@ -23,6 +23,7 @@ const TREND_RUNS = 60;
 
 export interface NightlyPage {
   readonly run: NightlyRun;
+  readonly hasEarlierRuns: boolean;
   readonly failures: readonly NightlyFailure[];
   /** Earlier failures that have been shown to be gone. */
   readonly gone: readonly EarlierFailure[];
@@ -51,6 +52,7 @@ export function buildNightlyPage(
   const failures = groupFailures(run, earlier, lookback);
   return {
     run,
+    hasEarlierRuns: allEarlier.some(({ id }) => id !== run.id),
     failures,
     gone: findGoneFailures(run, earlier, lookback),
     closed: findClosedFailures(run, allEarlier),
