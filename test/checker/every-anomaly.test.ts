@@ -93,6 +93,6 @@ it.each<[string, Step[], string[]]>([
     operation.value === 3 ? { ...operation, completedAt: 11 } : operation,
   );
   const verdict = await judge(history, { model: 'cas-register' });
-  const symptoms = examineTrial({}, trialOfHistory('', history, verdict, { storeKey: 'a store' }, []));
-  expect(symptoms.map(({ example }) => example?.shape)).toEqual(kinds);
+  const symptoms = examineTrial(trialOfHistory('', history, verdict, { storeKey: 'a store' }, []), {});
+  expect(symptoms.map(({ identified }) => identified?.anomaly.shape)).toEqual(kinds);
 });

@@ -2,6 +2,7 @@ import { existsSync, mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import { CommandFinds } from '../../cli/hunt/finds.ts';
 import {
   formatAllBugsSummary,
   formatBugRow,
@@ -39,16 +40,10 @@ beforeAll(async () => {
     brokenOrUnknown: [],
     groups: [],
     kept: [],
+    unrecorded: [],
     next: null,
   };
 });
-
-const keeping = {
-  parts: { main: createHostedHunt({}, ['ack-at-append'], TIME_MS) },
-  tally: new HuntTally(),
-  runner,
-  signal: new AbortController().signal,
-};
 
 describe('a hunt', () => {
   it('does not start if the store is not writable', async () => {
@@ -57,10 +52,7 @@ describe('a hunt', () => {
     expect(err).toMatch(/^ordeal: finds could not be stored: .*\n$/);
   });
 
-  it('prints the seed, oracle and repro command of a failure that could not be stored', async () => {
-    const store = openResultsDatabase(flags.store, 'write');
-    store.close();
-    expect(await tryStoreFind(result.finds[0]!, { ...keeping, store })).toBeInstanceOf(Error);
+  it('prints the seed, oracle and repro command of a failure that could not be stored', () => {
     const [find] = result.finds;
     const again = `npx ordeal hunt --system raft --world simulator --time 500ms --bug ack-at-append --seed ${find?.seed} --seeds 1`;
     expect(formatHuntResult(result, flags)).toContain(`  seed ${find?.seed}: ${find?.title}`);
@@ -69,13 +61,21 @@ describe('a hunt', () => {
   });
 
   it("describes a failure with its trial's summary sentence", async () => {
-    const store = openResultsDatabase(flags.store, 'write');
-    const kept = [await storeFind(result.finds[0]!, { ...keeping, store })];
-    store.close();
+    using store = openResultsDatabase(flags.store, 'write');
+    const signal = new AbortController().signal;
+    const context = {
+      flags: { ...flags, shrink: false },
+      runner,
+      signal,
+      cutoff: signal,
+      tally: result.tally,
+      senders: [],
+    };
+    const { kept } = await new CommandFinds(result, store, context).finish();
     const [first] = kept;
     expect(first?.sentence).toMatch(/^[A-Z].*\.$/s);
     expect(formatHuntResult({ ...result, kept }, { ...flags, verbose: true })).toContain(
-      `  seed ${first?.find.seed}: ${first?.sentence}\n`,
+      `  seed ${first?.run.seed}: ${first?.sentence}\n`,
     );
   });
 

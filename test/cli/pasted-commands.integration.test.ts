@@ -65,6 +65,7 @@ describe.skipIf(lacks('bash'))('a command that is printed to be pasted', () => {
       brokenOrUnknown: [],
       groups: [],
       kept: [],
+      unrecorded: [],
     };
     const text = formatHuntResult({ ...result, next: null }, { store, seed: 1, typedArgs: [], shrink: false });
     const command = /again {3}(.*)/.exec(text)?.[1] ?? '';

@@ -70,6 +70,7 @@ it('a failure that stays larger in the simulator is shrunk on processes', async 
     oracle,
     tally: new Tally(),
     signal: new AbortController().signal,
+    hardEnd: new AbortController().signal,
     budgetMs: Infinity,
   };
   const { search, simulated, processes } = await shrinkInBothWorlds(faultFree, options);

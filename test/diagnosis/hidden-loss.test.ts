@@ -7,6 +7,7 @@ import { buildRecord } from '../../diagnosis/record.ts';
 import type { Json, Operation } from '../../history/operation.ts';
 import { examineTrial } from '../../series/identity/examine.ts';
 import { operation, read, trialWith } from '../reports/records.ts';
+import { splitSymptoms } from '../series/failure/records.ts';
 
 /** n2 serves the second write late. */
 const lag = [operation(1, 'write', 1), operation(2, 'write', 2), read(3, 1, 'n2'), read(4, 2, 'n2')];
@@ -25,8 +26,8 @@ it.each([
 ])('a nightly run names the write and the read of a loss behind a stale read: $title', async ({ later, title }) => {
   const data = await trialWith({ operations: [...lag, operation(5, 'write', 3), ...later] });
   const trial = { ...data.trial, provenance: { storeKey: 'store' } };
-  const symptoms = examineTrial({}, { ...data, trial }).map(({ fingerprint }) => fingerprint);
-  const [loss] = new KnownFailures().identifySeparate({ fingerprint: null, symptoms });
+  const symptoms = examineTrial({ ...data, trial }, {}).map(({ fingerprint }) => fingerprint);
+  const loss = splitSymptoms(symptoms)[1]?.failure;
   expect(symptoms[0]?.title).toContain('Stale read');
   expect(loss?.fingerprint?.title).toContain(title);
   expect(loss?.finding?.headline).toMatch(/returned 2.*write of 3/);

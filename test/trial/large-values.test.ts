@@ -4,12 +4,14 @@ import { expect, it } from 'vitest';
 import { MS } from '../../history/time-units.ts';
 import { describeShapes } from '../../reports/trial/sentence/shapes.ts';
 import { withScratchDatabase } from '../../series/executors/stored-run.ts';
+import { createExcuseTest } from '../../series/failure/grouping.ts';
 import { selectPreflightFields } from '../../series/profile/preflight.ts';
 import { withRunner } from '../../series/runner.ts';
 import { Tally } from '../../series/tally.ts';
 import { DataEncoding, padValue } from '../../trial/shapes/encoding.ts';
 import type { CompleteSpec } from '../../trial/spec/schema.ts';
 import { addFile, ownSpec } from '../own-definitions.ts';
+import { expecting } from '../series/failure/records.ts';
 import { simulateAfterPreflight } from './with-preflight.ts';
 
 const system = fileURLToPath(new URL('stores/fragile.mjs', import.meta.url));
@@ -88,8 +90,7 @@ it('the rerun of a failed preflight passes once the store is mended', async () =
 it('an expected violation of the trial does not hide a crash in the preflight', async () => {
   const spec = buildSpec('exits-later', 'empty-after-restart', { keys: 1 });
   async function describeDoubts(ids: readonly string[]): Promise<string> {
-    const expected = ids.map((failure) => ({ failure, reason: 'known', until: '2999-01-01', hasExpired: false }));
-    const tally = new Tally({ isExcused: new KnownFailures([], expected).createExcuseTest() });
+    const tally = new Tally({ isExcused: createExcuseTest(expecting(...ids)) });
     await runAsCommand(spec, tally);
     return tally.doubts.map(({ summary }) => summary).join();
   }

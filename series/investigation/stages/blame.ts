@@ -38,7 +38,8 @@ export const blame: Stage = async (find, context) => {
 
 /** A rerun with the same trace needs the same faults. */
 function readBlameOfSameTrace({ trial }: Find, database: ResultsDatabase): Blame | undefined {
-  const rerun = trial && database.getTrial(trial.id);
-  const repeated = database.findTrial(rerun?.provenance.repeatOf);
-  return repeated && repeated.traceHash === rerun?.traceHash ? parseStoredVerdict(repeated).blame : undefined;
+  if (trial === null) return undefined;
+  const rerun = database.getTrial(trial.id);
+  const repeated = database.findTrial(rerun.provenance.repeatOf);
+  return repeated?.traceHash === rerun.traceHash ? parseStoredVerdict(repeated).blame : undefined;
 }

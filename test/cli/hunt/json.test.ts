@@ -6,7 +6,16 @@ import { buildSummary, tallySeeds } from '../../series/summaries.ts';
 it("a hunt's JSON calls a calibration `probe`, and a confirmation `rerun`", () => {
   const find = buildSummary('violation', { purpose: 'calibration' });
   const tally = tallySeeds([find, buildSummary('pass', { purpose: 'confirmation' }), buildSummary('pass')]);
-  const result = { tally, effort: tally.effort, finds: [find], brokenOrUnknown: [], groups: [], kept: [], next: null };
+  const result = {
+    tally,
+    effort: tally.effort,
+    finds: [find],
+    brokenOrUnknown: [],
+    groups: [],
+    kept: [],
+    unrecorded: [],
+    next: null,
+  };
   const flags = { store: '.ordeal', seed: 1, typedArgs: [], shrink: false };
   expect(buildHuntJson({ ...result, main: createHostedHunt({}, [], 5000) }, flags)).toMatchObject({
     purposes: { probe: 1, rerun: 1, seed: 1 },

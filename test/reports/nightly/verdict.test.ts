@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { createGap, encodeGaps, expecting, rankGaps, textsOf } from '../../../history/gaps/gap.ts';
-import { type NightlyItem, type NightlyRun, NOTHING_MEASURED } from '../../../history/store/nightly-run.ts';
+import { type NightlyRun, NOTHING_MEASURED } from '../../../history/store/nightly-run.ts';
 import { upgradeNight } from '../../../history/upgrade/night.ts';
 import { formatAnnotations } from '../../../reports/nightly/annotations.ts';
 import { buildBisectCommand } from '../../../reports/nightly/commit-range.ts';
@@ -15,7 +15,7 @@ import { describeNightlyRun } from '../../../reports/nightly/sentence.ts';
 import { renderSparkline } from '../../../reports/nightly/sparkline.ts';
 import { renderSummary } from '../../../reports/nightly/summary.ts';
 import { isSameCheck, outcomeOfSystem, systemsOf } from '../../../reports/nightly/systems.ts';
-import { computeTrendPoint, findOpenFailures, groupFailures, toStripCell } from '../../../reports/nightly/trends.ts';
+import { computeTrendPoint, groupFailures, toStripCell } from '../../../reports/nightly/trends.ts';
 import { listFaultsBeforeFailure } from '../../../series/nightly/trial-result.ts';
 import { buildFailedItem, buildItem, buildNightlyRun, buildReplays } from '../../series/nightly/records.ts';
 import { fault, textOf, trialWith } from '../records.ts';
@@ -244,42 +244,6 @@ it('the gaps of a stored night show, whatever their codes', () => {
 });
 
 describe('an earlier failure', () => {
-  const historyAfter = (...nights: (readonly [commit: string, item: NightlyItem])[]) =>
-    buildFailureHistories([
-      buildNightlyRun(1, [stale], { commit: 'aa' }),
-      ...nights.map(([commit, item], day) =>
-        buildNightlyRun(day + 2, [item], { commit, ...buildReplays(stale, false) }),
-      ),
-    ])[0];
-  const unlike = buildItem({ id: 'trial/other' });
-
-  it('counts clean replays of the code that failed towards its rate, and others towards closing', () => {
-    expect(historyAfter(['aa', unlike], ['bb', unlike], ['cc', unlike])).toMatchObject({
-      rate: { same: 1, tries: 2 },
-      cleanRuns: 2,
-    });
-    expect(historyAfter(['bb', unlike], ['aa', { ...stale, outcome: 'pass', fingerprint: null }])).toMatchObject({
-      rate: { same: 1, tries: 3 },
-      cleanRuns: 0,
-    });
-  });
-
-  it('keeps every run when it shows again', () => {
-    expect(historyAfter(['aa', unlike], ['bb', unlike], ['cc', stale])).toMatchObject({
-      rate: { same: 2, tries: 5 },
-      cleanRuns: 0,
-    });
-  });
-
-  it('stays open only if it is a violation', () => {
-    expect(
-      findOpenFailures(buildNightlyRun(9, [buildItem()]), [
-        buildNightlyRun(7, [stale]),
-        buildNightlyRun(8, [stale, broken]),
-      ]),
-    ).toMatchObject([{ fingerprint: stale.fingerprint, seenOn: 2, last: '2026-11-08' }]);
-  });
-
   it('is not taken from a later night', () => {
     expect(groupFailures(buildNightlyRun(8, [stale]), [buildNightlyRun(9, [stale])])[0]?.recurrence.seenOn).toBe(0);
   });

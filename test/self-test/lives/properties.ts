@@ -37,10 +37,10 @@ const BISECT = { skip: 125, stop: 128 };
 const isBadForGit = (exitCode: number | null): boolean =>
   exitCode !== null && exitCode > 0 && exitCode < BISECT.stop && exitCode !== BISECT.skip;
 
-/** The violations that a nightly run itself calls open, unless they are expected or it has set them aside. */
+/** The violations that a nightly run itself calls open, unless they are expected. */
 function listOpenIds(nightly: NightlyResult | undefined): string[] {
-  const { expected = [], replays = [] } = nightly?.night ?? {};
-  const excused = [...expected, ...replays.filter(({ isSetAside }) => isSetAside)].map(({ failure }) => failure);
+  const { expected = [] } = nightly?.night ?? {};
+  const excused = expected.map(({ failure }) => failure);
   return (nightly?.untested ?? []).map(({ fingerprint }) => fingerprint.id).filter((id) => !excused.includes(id));
 }
 

@@ -8,6 +8,7 @@ import { type Cause, proveCause } from '../../../series/identity/cause.ts';
 import { parseIdentity } from '../../../series/identity/text.ts';
 import { FindKeeper } from '../../../series/investigation/keeper.ts';
 import type { TrialSummary } from '../../../series/summary.ts';
+import { expecting } from '../failure/records.ts';
 import { storeScriptedTrial } from '../scripted-trial.ts';
 import { buildSummary, scriptRunner } from '../summaries.ts';
 
@@ -24,7 +25,7 @@ function huntAndKeep(finds: Partial<TrialSummary>[], interruptsAt = Infinity) {
     const interruption = new AbortController();
     const shared = { tally: new HuntTally(), signal: interruption.signal };
     const parts = { main: createHostedHunt({ workload: 'register' }, [], 100) };
-    const keeper = new FindKeeper({ ...shared, parts, store, runner, cutoff: AbortSignal.abort() });
+    const keeper = new FindKeeper({ ...shared, parts, store, runner, source: expecting(), endsAt: performance.now() });
     async function run({ from: seed }: { from: number }) {
       events.push(`run ${seed}`);
       if (seed === interruptsAt) interruption.abort();
@@ -41,7 +42,7 @@ function huntAndKeep(finds: Partial<TrialSummary>[], interruptsAt = Infinity) {
       createExecutor,
     });
     await keeper.catchUp();
-    const groups = keeper.groups.map((group) => ({ example: group.example?.find.seed, count: group.finds.length }));
+    const groups = keeper.groups.map((group) => ({ example: group.example?.run?.seed, count: group.finds.length }));
     return { events, groups, errors: keeper.errors };
   });
 }

@@ -17,6 +17,7 @@ import { maskVerdict } from '../../../trial/masking/record.ts';
 import { toSanitizerAnomaly } from '../../../trial/verdict/sanitizer-reports.ts';
 import { addCrashCause } from '../../../world/lifecycle/crash-cause.ts';
 import { scratchDirectory } from '../../history/scratch.ts';
+import { areExcused } from '../failure/records.ts';
 import { buildItem, buildNightlyRun } from '../nightly/records.ts';
 
 const toAnomaly = (codedReason: Reason, digests: CrashDigests = {}) =>
@@ -222,10 +223,10 @@ describe('a segfault', () => {
 
   function runNight(failure: string, symptom: Fingerprint) {
     const expected = [{ failure, reason: 'known', until: '2999-01-01', hasExpired: false }];
-    const item = new KnownFailures([], expected).identify(buildItem({ outcome: 'violation', symptoms: [symptom] }));
+    const item = buildItem({ outcome: 'violation', fingerprint: symptom });
     const run = { ...buildNightlyRun(1, [item]), expected };
     return {
-      isExpected: item.isExpected === true,
+      isExpected: areExcused([symptom], [failure]),
       notes: describeUnexpectableCrashes(run),
     };
   }

@@ -4,13 +4,12 @@ import { expect, it } from 'vitest';
 import { judge } from '../../../checker/judge.ts';
 import type { Operation } from '../../../history/operation.ts';
 import { NO_FAULT_DETAILS, type NodeEvent } from '../../../history/trial-records.ts';
-import { buildFailureHistories } from '../../../reports/nightly/failure-history.ts';
 import { trialOfHistory } from '../../../reports/trial/trial-data.ts';
 import { listAllFingerprints } from '../../../series/identity/examine.ts';
 import { identifyAnomalies, listSymptoms } from '../../../series/identity/identify.ts';
 import { formatIdentity, parseIdentity } from '../../../series/identity/text.ts';
 import { oracleOf } from '../../../trial/verdict/oracle.ts';
-import { buildFailedItem, buildNightlyRun } from '../nightly/records.ts';
+import { areExcused } from '../failure/records.ts';
 
 const NO_STATUS = { role: null, term: null, commitIndex: null, appliedIndex: null };
 const FAULTS: { readonly [word: string]: string } = { POWER: 'power', KILL: 'kill', STOP: 'clean-stop' };
@@ -78,10 +77,7 @@ async function examine(script: string, needs?: string) {
 async function isExcusedBy(ids: string | string[], script: string, needs?: string): Promise<boolean> {
   const { fingerprints } = await examine(script, needs);
   expect(fingerprints).not.toEqual([]);
-  const expected = [ids]
-    .flat()
-    .map((failure) => ({ failure, reason: 'known', until: '2099-01-01', hasExpired: false }));
-  return new KnownFailures([], expected).excuses(fingerprints);
+  return areExcused(fingerprints, [ids].flat());
 }
 
 const findId = async (script: string, needs?: string): Promise<string> =>
@@ -131,13 +127,8 @@ it.each([
   expect(await isExcusedBy(await findId(lossAt(expected)), script, needs)).toBe(false);
 });
 
-it('an expected loss in a kill does not excuse a loss in a power cut that is open under its own id', async () => {
-  const { fingerprints } = await examine(lossAt('POWER'));
-  const item = buildFailedItem('violation', 'lost', { fingerprint: fingerprints[0]!, symptoms: fingerprints });
-  const open = buildFailureHistories([buildNightlyRun(1, [item])]);
-  const expected = [{ failure: await findId(lossAt('KILL')), reason: 'known', until: '2099-01-01', hasExpired: false }];
-  const excuses = (histories: typeof open) => new KnownFailures(histories, expected).excuses(fingerprints);
-  expect({ unseen: excuses([]), open: excuses(open) }).toEqual({ unseen: true, open: false });
+it('an expected loss in a kill does not excuse a loss in a power cut', async () => {
+  expect(await isExcusedBy(await findId(lossAt('KILL')), lossAt('POWER'))).toBe(false);
 });
 
 it('losses whose fault came before their writes share the cause that an experiment proves', async () => {
@@ -165,7 +156,7 @@ it.each([
   ['is missed by the primary too', 'w1 w2 KILL r1@2 r1@3 r1 w3 r3', false],
 ])('backups that lag after a restart are expected, and a write %s', async (_, script, isExcused) => {
   const id = await findId('w1 w2 KILL r1@2 r1@3 w3 r3', 'KILL');
-  expect(await isExcusedBy(id, script)).toBe(isExcused);
+  expect(await isExcusedBy(id, script, script.includes('STOP') ? 'STOP' : 'KILL')).toBe(isExcused);
 });
 
 it.each([

@@ -2,15 +2,14 @@ import { expect, it } from 'vitest';
 import { judge } from '../../../checker/judge.ts';
 import type { Operation } from '../../../history/operation.ts';
 import { computeFailureId } from '../../../history/reasons/failure-id.ts';
-import type { Fingerprint, NightlyRun } from '../../../history/store/nightly-run.ts';
 import { NO_FAULT_DETAILS } from '../../../history/trial-records.ts';
 import { describeUnusedExpectations } from '../../../reports/nightly/expected.ts';
-import { buildFailureHistories } from '../../../reports/nightly/failure-history.ts';
 import { trialOfHistory } from '../../../reports/trial/trial-data.ts';
 import { isSameFailure } from '../../../series/identity/compare.ts';
 import { listAllFingerprints } from '../../../series/identity/examine.ts';
 import { identifyAnomalies, listSymptoms } from '../../../series/identity/identify.ts';
 import { oracleOf } from '../../../trial/verdict/oracle.ts';
+import { areExcused, buildFailure, expecting, openList } from '../failure/records.ts';
 import { buildItem, buildNightlyRun } from '../nightly/records.ts';
 
 const STALE = 'w1 w2 r1 r2';
@@ -48,24 +47,19 @@ async function examine(calls: string, storeKey = 'one store', { fault, needs }: 
   return { ...signature, fingerprints, id: fingerprints[0]!.id };
 }
 
-function runNight(symptoms: Fingerprint[], expectedIds: string[], earlier: NightlyRun[] = []): NightlyRun {
-  const expected = expectedIds.map((failure) => ({ failure, reason: 'known', until: '2099-01-01', hasExpired: false }));
-  const known = new KnownFailures(buildFailureHistories(earlier), expected);
-  const item = known.identify(buildItem({ outcome: 'violation', system: SYSTEM, symptoms }));
-  return buildNightlyRun(earlier.length + 1, [item], { expected });
-}
-
 it.each([
   ['another stale read', 'w1 r r1', true],
-  ['a loss', LOST, undefined],
-  ['a loss behind it', `${STALE} ${LOST}`, undefined],
-  ['a loss behind many stale keys', `${`${STALE}, `.repeat(300)}w1 w2 r1 r2 ${LOST}`, undefined],
-  ['a loss that is overwritten', `${STALE} r w3 r3`, undefined],
-  ['an invented value beside it', `${STALE}, w1 r9`, undefined],
+  ['a loss', LOST, false],
+  ['a loss behind it', `${STALE} ${LOST}`, false],
+  ['a loss behind many stale keys', `${`${STALE}, `.repeat(300)}w1 w2 r1 r2 ${LOST}`, false],
+  ['a loss that is overwritten', `${STALE} r w3 r3`, false],
+  ['an invented value beside it', `${STALE}, w1 r9`, false],
 ])('an expected stale read is compared with %s, which an earlier night saw', async (_, calls, isExpected) => {
   const { id } = await examine(STALE);
   const { fingerprints } = await examine(calls);
-  expect(runNight(fingerprints, [id], [runNight(fingerprints, [])]).items[0]?.isExpected).toBe(isExpected);
+  const { see } = openList();
+  see(buildFailure(fingerprints));
+  expect(see(buildFailure(fingerprints), expecting(id)).every((listing) => listing.isExpected)).toBe(isExpected);
 });
 
 it('a loss does not recur as the stale read that was seen beside it', async () => {
@@ -83,7 +77,7 @@ it.each([
   { expected: ['power'], fault: 'power', isExpected: true },
   { expected: ['power'], fault: 'power', needs: ['kill'] },
   { expected: ['power'], fault: 'kill' },
-  { expected: ['kill'], fault: 'power', isExpected: true },
+  { expected: ['kill'], fault: 'power' },
   { expected: ['kill'], fault: 'power', needs: ['power'] },
   { expected: ['kill'], fault: 'kill', needs: [] },
   { expected: ['kill'] },
@@ -92,38 +86,29 @@ it.each([
 ])('expecting a loss that needs $expected, one at $fault that needs $needs is excused: $isExpected', async (given) => {
   const { id } = await examine(LOST, undefined, { needs: given.expected });
   const { fingerprints } = await examine(LOST, undefined, given);
-  expect(runNight(fingerprints, [id]).items[0]?.isExpected).toBe(given.isExpected);
+  expect(areExcused(fingerprints, [id])).toBe(given.isExpected ?? false);
 });
 
-it.each(['kill', 'power'])('the id without a cause excuses a loss that needs %s', async (kind) => {
+it.each(['kill', 'power'])('the id without a cause excuses no loss that needs %s', async (kind) => {
   const { fingerprints } = await examine(LOST, undefined, { needs: [kind] });
-  const night = runNight(fingerprints, [computeFailureId('violation', 'one store', ['linearizability', 'write-lost'])]);
-  expect(night.items[0]?.isExpected).toBe(true);
+  expect(
+    areExcused(fingerprints, [computeFailureId('violation', 'one store', ['linearizability', 'write-lost'])]),
+  ).toBe(false);
 });
 
 it('an expected id that matches nothing is told the ids that the run has', async () => {
   const { id, fingerprints } = await examine(STALE);
-  const night = runNight(fingerprints, ['0123456789ab']);
-  expect(night.items[0]?.isExpected).toBeUndefined();
+  const expected = [{ failure: '0123456789ab', reason: 'known', until: '2099-01-01', hasExpired: false }];
+  const night = buildNightlyRun(1, [buildItem({ outcome: 'violation', fingerprint: fingerprints[0]! })], { expected });
   expect(describeUnusedExpectations(night)).toEqual([
     expect.stringMatching(`^0123456789ab .* replace it .* with ${id}`),
   ]);
 });
 
 it('a failure keeps its id once its cause is known, and another cause is another failure', async () => {
-  const nights: NightlyRun[] = [];
+  const { see } = openList();
+  const ids: unknown[] = [];
   for (const needs of [undefined, ['kill'], ['partition'], ['kill']])
-    nights.push(runNight((await examine(STALE, undefined, { needs })).fingerprints, [], nights));
-  const ids = nights.map(({ items }) => items[0]?.fingerprint?.id);
+    ids.push(see(buildFailure((await examine(STALE, undefined, { needs })).fingerprints))[0]?.listed.id);
   expect(ids.map((id) => ids.indexOf(id))).toEqual([0, 0, 2, 0]);
-});
-
-it('an expected loss in a kill may excuse one in a power cut, but only until it is fixed', async () => {
-  const { id } = await examine(LOST, undefined, { needs: ['kill'] });
-  const { fingerprints } = await examine(LOST, undefined, { fault: 'power' });
-  const night = runNight(fingerprints, [id]);
-  const known = new KnownFailures([], night.expected);
-  expect(known.excuses(fingerprints)).toBe(true);
-  known.markGone(id);
-  expect(known.excuses(fingerprints)).toBe(false);
 });

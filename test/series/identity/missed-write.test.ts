@@ -34,7 +34,7 @@ async function listSeedsWithLoss(forgetsAt: number): Promise<number[]> {
   for (const seed of SEEDS) {
     const operations = playStore(seed, forgetsAt);
     const verdict = await judge(operations, { model: 'cas-register' });
-    const symptoms = examineTrial({}, trialOfHistory('', operations, verdict, { storeKey: 'store' }, []));
+    const symptoms = examineTrial(trialOfHistory('', operations, verdict, { storeKey: 'store' }, []), {});
     if (symptoms.some(({ fingerprint }) => fingerprint.standsAlone)) seeds.push(seed);
   }
   return seeds;

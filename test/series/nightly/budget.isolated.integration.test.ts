@@ -3,7 +3,6 @@
 import * as fc from 'fast-check';
 import { afterEach, beforeEach, expect, it, vi } from 'vitest';
 import type { NightlyRun } from '../../../history/store/nightly-run.ts';
-import { buildFailureHistories } from '../../../reports/nightly/failure-history.ts';
 import { nightlyOutcomeOf } from '../../../reports/nightly/outcome.ts';
 import { formatNightlyHeadline } from '../../../reports/nightly/sentence.ts';
 import { readNightlyRun } from '../../../series/night-result.ts';
@@ -19,6 +18,7 @@ import { executeNightlyRun, type NightlyRunOptions, type RemoteItemRunner } from
 import { parseConfig } from '../../../trial/project/config-file.ts';
 import { scratchDirectory } from '../../history/scratch.ts';
 import { addSystem, own } from '../../own-definitions.ts';
+import { buildFailure, buildFingerprint, openList } from '../failure/records.ts';
 import { buildFailedItem, buildNightlyRun } from './records.ts';
 
 vi.mock('../../../series/nightly/execute/run-item.ts', () => ({ runPlanItem: vi.fn() }));
@@ -197,12 +197,11 @@ it('an interrupted night begins nothing', async () => {
 });
 
 it('replays share half of the night, and the hunt gets the rest', async () => {
-  const open = buildFailureHistories([
-    buildNightlyRun(1, [buildFailedItem('violation', 'stale'), buildFailedItem('violation', 'lost')]),
-  ]);
-  vi.mocked(replayFailure).mockImplementation(async () => {
+  const { see } = openList();
+  const open = ['stale', 'lost'].map((name) => see(buildFailure([buildFingerprint(name)]))[0]!.listed);
+  vi.mocked(replayFailure).mockImplementation(async ({ id }) => {
     vi.advanceTimersByTime(20_000);
-    return { isGone: true, cleanRuns: 1, sentence: 'passed' };
+    return { replay: { failure: id, isGone: true, cleanRuns: 1, sentence: 'passed' }, results: [] };
   });
   const { replays } = await runItems({ trial: 10, hunt: 0 }, { memory: { ...NO_MEMORY, open } });
   expect(replays).toMatchObject(open.map(({ fingerprint }) => ({ failure: fingerprint.id, isGone: true })));
@@ -221,17 +220,16 @@ it('a queue gets the hunt last, and only spare trials may go undone without ment
   ]);
 });
 
-it.each([true, false])('a hunt is expected to fail only if all of its finds are (%s)', async (isExpected) => {
-  const own = buildBareResult(planItem('hunt'), 'violation', 'two finds');
-  const find = { ...own, fingerprint: buildFailedItem('violation', 'stale').fingerprint };
-  vi.mocked(runPlanItem).mockResolvedValueOnce([
-    own,
-    { ...find, id: 'hunt/s1', isExpected: true },
-    { ...find, id: 'hunt/s2', ...(isExpected && { isExpected }) },
-  ]);
-  const { items } = await runItems({ hunt: 0 });
-  expect(items).toHaveLength(3);
-  expect(items[0]?.isExpected ?? false).toBe(isExpected);
+it('a night lists a find while its hunt still runs, and keeps it if the hunt then breaks', async () => {
+  const states: string[] = [];
+  const { fingerprint } = buildFailedItem('violation', 'stale');
+  vi.mocked(runPlanItem).mockImplementationOnce(async (hunt, { onFound }) => {
+    onFound?.('hunt/s1', [{ ...buildBareResult(hunt, 'violation', 'stale'), id: 'hunt/s1', fingerprint }]);
+    return [buildBareResult(hunt, 'broken', 'no disk')];
+  });
+  const onChange = ({ items }: NightlyRun) => void states.push(items.map((item) => item.outcome ?? item.state).join());
+  await runItems({ hunt: 0 }, { onChange });
+  expect([...new Set(states)]).toEqual(['waiting', 'running', 'running,violation', 'broken,violation']);
 });
 
 it('a night writes its latest state once a second, and nothing after its end', () => {

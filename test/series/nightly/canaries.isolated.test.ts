@@ -9,6 +9,7 @@ import { Runner, type RunnerTrialOptions } from '../../../series/runner.ts';
 import { parseConfig } from '../../../trial/project/config-file.ts';
 import type { CompleteSpec } from '../../../trial/spec/schema.ts';
 import { scratchDirectory } from '../../history/scratch.ts';
+import { FIRST_NIGHT } from '../failure/records.ts';
 
 const sabotage = vi.hoisted(() => ({ on: false }));
 
@@ -40,7 +41,7 @@ async function tryCanary(item: CanaryItem, tries: number): Promise<ItemResult> {
   const limits = { budgetMs: 0, limitMs: 600_000, signal: new AbortController().signal };
   const [result] = await runPlanItem(
     { ...item, tries },
-    { ...limits, paths: { store: directory, out: directory }, runner, onProgress() {} },
+    { ...limits, ...FIRST_NIGHT, paths: { store: directory, out: directory }, runner, onProgress() {} },
   );
   return result as ItemResult;
 }

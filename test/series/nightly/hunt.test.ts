@@ -1,15 +1,15 @@
 import { expect, it } from 'vitest';
 import type { TrialOutcome } from '../../../history/trial-records.ts';
-import { buildFailureHistories } from '../../../reports/nightly/failure-history.ts';
 import { withScratchDatabase } from '../../../series/executors/stored-run.ts';
 import type { SeedExecutor } from '../../../series/hunt/seed-executor.ts';
 import { runHuntItem } from '../../../series/nightly/execute/hunt.ts';
+import type { ItemContext, ItemResult } from '../../../series/nightly/item.ts';
 import { planNightlyRun } from '../../../series/nightly/plan.ts';
 import type { HuntItem } from '../../../series/nightly/plan-item.ts';
 import { parseConfig } from '../../../trial/project/config-file.ts';
+import { expecting, FIRST_NIGHT } from '../failure/records.ts';
 import { storeScriptedTrial } from '../scripted-trial.ts';
 import { buildSummary, OUTAGE, scriptRunner } from '../summaries.ts';
-import { buildItem, buildNightlyRun } from './records.ts';
 
 const plan = planNightlyRun(parseConfig('budget: 10m\nworkload: register\nhunt: { finds: 2 }', 'a test'), {
   date: '2026-11-20',
@@ -18,9 +18,10 @@ const plan = planNightlyRun(parseConfig('budget: 10m\nworkload: register\nhunt: 
 const planned = { ...(plan.items.at(-1) as HuntItem), seed: 0 };
 
 /** The seeds have these outcomes, and then the hunters take no more. */
-function huntThrough(outcomes: (TrialOutcome | 'outage')[], known = new KnownFailures(), asked: string[] = []) {
+function huntThrough(outcomes: (TrialOutcome | 'outage')[], change: Partial<ItemContext> = {}, asked: string[] = []) {
   const outageSeed = outcomes.indexOf('outage');
-  return withScratchDatabase((store) => {
+  return withScratchDatabase(async (store) => {
+    const found = new Map<string, readonly ItemResult[]>();
     const runner = scriptRunner((spec, { purpose }) =>
       purpose === 'recording'
         ? storeScriptedTrial(spec, spec.seed === outageSeed ? 'late' : 'wrong', { store })
@@ -39,13 +40,15 @@ function huntThrough(outcomes: (TrialOutcome | 'outage')[], known = new KnownFai
         ];
       },
     });
-    return runHuntItem(
+    const results = await runHuntItem(
       { ...planned, asked },
       {
         store,
         runner,
         createExecutor: hunters,
-        known,
+        ...FIRST_NIGHT,
+        onFound: (id, ofFind) => found.set(id, ofFind),
+        ...change,
         paths: { store: store.directory, out: store.directory },
         budgetMs: 600_000,
         limitMs: 600_000,
@@ -53,6 +56,7 @@ function huntThrough(outcomes: (TrialOutcome | 'outage')[], known = new KnownFai
         onProgress() {},
       },
     );
+    return [...results, ...[...found.values()].flat()];
   });
 }
 
@@ -71,12 +75,18 @@ it('a night’s hunt lists a failure once, ends after the configured number of d
 });
 
 it('a known failure is recorded once, does not end the hunt, and hides no fault that never worked', async () => {
-  const [, find] = await huntThrough(['violation']);
-  const known = new KnownFailures(buildFailureHistories([buildNightlyRun(1, [buildItem(find)])]));
+  const known = { runStartedAt: Infinity };
   expect(await huntThrough(['violation', 'violation', 'violation', 'pass'], known, ['kill'])).toMatchObject([
     { outcome: 'vacuous', sentence: expect.stringContaining('3 trials with a known failure'), measures: { seeds: 4 } },
     { id: 'hunt/s0' },
   ]);
+});
+
+it('a hunt is expected to fail only if all of its finds are', async () => {
+  const ids = (await huntThrough(['violation', 'outage'])).flatMap(({ fingerprint }) => fingerprint?.id ?? []);
+  const isExpected = async (...expected: string[]) =>
+    (await huntThrough(['violation', 'outage', 'pass'], { source: expecting(...expected) }))[0]?.isExpected;
+  expect({ all: await isExpected(...ids), one: await isExpected(ids[0]!) }).toEqual({ all: true, one: undefined });
 });
 
 it('a broken seed outweighs an undecided one', async () => {

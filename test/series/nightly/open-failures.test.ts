@@ -1,98 +1,94 @@
 import { execFileSync } from 'node:child_process';
 import { existsSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { describe, expect, it, onTestFinished } from 'vitest';
-import { type NightlyItem, type NightlyRun, nightlyRunSchema } from '../../../history/store/nightly-run.ts';
-import { openNightlyRunLog } from '../../../history/store/nightly-run-log.ts';
-import { openResultsDatabase } from '../../../history/store/results-database.ts';
-import { buildFailureHistories, type TestedCode } from '../../../reports/nightly/failure-history.ts';
+import { describe, expect, it } from 'vitest';
+import type { Replay } from '../../../history/store/nightly-run.ts';
+import { type NightlyRun, nightlyRunSchema } from '../../../history/store/nightly-run.ts';
+import type { TestedCode } from '../../../reports/nightly/failure-history.ts';
 import { renderJUnit } from '../../../reports/nightly/junit.ts';
 import { nightlyOutcomeOf } from '../../../reports/nightly/outcome.ts';
 import { buildNightlyPage } from '../../../reports/nightly/page-data.ts';
 import { renderSummary } from '../../../reports/nightly/summary.ts';
-import { hasFailedOn, isOpenOn, readTestedCode } from '../../../series/failure/tested-code.ts';
-import { carryOpenFailures, carryUnreplayedFailures } from '../../../series/nightly/failures/open-failures.ts';
+import { hasFailedOn, readTestedCode } from '../../../series/failure/tested-code.ts';
+import { createNightlySource, recallFailures, rememberReplay } from '../../../series/nightly/failures/memory.ts';
+import {
+  carryOpenFailures,
+  carryUnreplayedFailures,
+  exportCarriedItems,
+} from '../../../series/nightly/failures/open-failures.ts';
+import type { Shard } from '../../../series/nightly/plan.ts';
+import { planNightlyRun } from '../../../series/nightly/plan.ts';
 import { planPrune } from '../../../series/prune.ts';
+import { resolveInput } from '../../../series/resolve-input.ts';
+import { parseConfig } from '../../../trial/project/config-file.ts';
 import { parseSpec } from '../../../trial/spec/spec.ts';
 import { scratchDirectory } from '../../history/scratch.ts';
+import { buildFailure, buildFingerprint, openList } from '../failure/records.ts';
 import { storeScriptedTrial } from '../scripted-trial.ts';
+import { WRONG_ANSWER } from '../summaries.ts';
 import { buildFailedItem, buildItem, buildNightlyRun } from './records.ts';
 
-const MEMORY_RUNS = 3;
 const FAILED: TestedCode = { commit: 'aa', sources: 'flawed' };
 const CHANGED: TestedCode = { commit: 'bb', sources: 'other' };
+const stale = buildFingerprint('stale');
 
-interface Night extends Partial<ReplayVerdict> {
+interface Night extends Partial<Replay> {
   readonly code: TestedCode;
-  readonly isExpected?: boolean;
-  readonly other?: NightlyItem;
+  /** Added to the configuration. */
+  readonly yaml?: string;
 }
 
 /** A night that finds a violation, and then nights whose replays end as given. */
-async function playNights(nights: readonly Night[], failedCode = FAILED) {
-  const folder = scratchDirectory();
-  const paths = { store: folder, out: join(folder, 'out') };
-  const store = openResultsDatabase(folder, 'write');
-  onTestFinished(() => store.close());
+async function playNights(nights: readonly Night[], failedCode = FAILED, earlier: NightlyRun[] = []) {
+  const { store, list, see } = openList();
+  const paths = { store: store.directory, out: join(store.directory, 'out') };
   const storeFailure = async (seed: number) =>
     (await storeScriptedTrial(parseSpec({ seed, faults: [], timeMs: 1000 }), 'wrong', { store })).stored.id;
-  const found = buildFailedItem('violation', 'stale', { trial: await storeFailure(1) });
-  const runs = [buildNightlyRun(1, [found], failedCode)];
-  for (const { code, isExpected, other = buildItem(), ...result } of nights) {
-    const histories = buildFailureHistories(runs, MEMORY_RUNS);
-    const open = histories.filter((history) => isOpenOn(history, code));
-    const replays = open.map((history) => {
-      const usual = { isGone: false, cleanRuns: 0, isFailedCode: hasFailedOn(history, code), sentence: 'as scripted' };
-      return buildReplayRecord(history, { ...usual, ...result }, MEMORY_RUNS);
+  const trial = await storeFailure(1);
+  store.failures.markTrialListed(trial);
+  see(buildFailure([stale], { code: failedCode }), createNightlySource(paths.store, { config: null }), { trial });
+  const recall = (code: TestedCode, yaml = '', shard: Shard | null = null) => {
+    const config = parseConfig(`corpus: null\ncanaries: []\nmatrices: []\n${yaml}`, 'a test');
+    const plan = planNightlyRun(config, { date: '2026-11-01', bugs: [] });
+    return recallFailures(plan, { store: paths.store, file: null, config, earlier, shard, code, today: '2026-11-30' });
+  };
+  const runs = [buildNightlyRun(1, [buildItem({ outcome: 'violation', fingerprint: stale, trial })], failedCode)];
+  for (const { code, yaml, ...result } of nights) {
+    const { open, expected } = recall(code, yaml);
+    const replays = open.map((listed) => {
+      const usual = { failure: listed.id, isGone: false, cleanRuns: 0, isFailedCode: hasFailedOn(listed, code) };
+      const replay = { ...usual, sentence: 'as scripted', ...result };
+      rememberReplay(list, listed, replay, code, earlier);
+      return replay;
     });
-    const entry = { failure: found.fingerprint?.id ?? '', reason: 'later', until: '2999-01-01', hasExpired: false };
-    const expected = isExpected ? [entry] : [];
-    const run = buildNightlyRun(runs.length + 1, [other], { ...code, replays, expected });
-    const carried = carryOpenFailures(run, open, new KnownFailures(histories, expected), paths);
-    runs.push(nightlyRunSchema.parse({ ...run, items: [...carried, other] }));
+    const run = buildNightlyRun(runs.length + 1, [buildItem()], { ...code, replays, expected });
+    const carried = exportCarriedItems(carryOpenFailures(run, open), { store, paths });
+    runs.push(nightlyRunSchema.parse({ ...run, items: [...carried, ...run.items] }));
   }
-  const page = buildNightlyPage(runs.at(-1) as NightlyRun, runs, MEMORY_RUNS);
+  const page = buildNightlyPage(runs.at(-1) as NightlyRun, runs);
   const outcomes = runs.slice(1).map(nightlyOutcomeOf).join(' ');
-  return { runs, page, outcomes, paths, store, found, storeFailure };
+  return { runs, page, outcomes, paths, store, list, trial, storeFailure, recall };
 }
 
 const repeat = (count: number, night: Night): Night[] => Array.from({ length: count }, () => night);
-const LOST: Night = { code: CHANGED, obstacle: 'unreplayable' };
 const CLOSING: Night = { code: CHANGED, isGone: true, cleanRuns: 22 };
+const expectUntil = (day: string): string =>
+  `expectedFailures: [{ failure: "${stale.id}", reason: later, until: ${day} }]`;
 
 describe('an open violation', () => {
   it.each<[string, Night[], string]>([
-    [
-      'fails its own code for good',
-      repeat(5, { ...LOST, code: FAILED }),
-      'violation violation violation violation violation',
-    ],
+    ['fails its own code for good', repeat(3, { code: FAILED }), 'violation violation violation'],
     [
       'leaves changed code unknown until it is closed',
       [{ code: CHANGED, cleanRuns: 3 }, CLOSING, CLOSING],
       'unknown pass pass',
     ],
-    ['is not forgotten for lack of time', repeat(5, { code: CHANGED }), 'unknown unknown unknown unknown unknown'],
-    ['is set aside if it cannot be replayed', repeat(5, LOST), 'unknown unknown unknown pass pass'],
-    [
-      'is set aside sooner if it left the configuration',
-      repeat(2, { code: CHANGED, obstacle: 'unconfigured' }),
-      'unknown pass',
-    ],
-    [
-      'counts again once it can be replayed',
-      [...repeat(4, LOST), { code: CHANGED, cleanRuns: 1 }, LOST],
-      'unknown unknown unknown pass unknown unknown',
-    ],
-    [
-      'is not set aside while other problems hide it',
-      [...repeat(4, { ...LOST, other: buildFailedItem('broken', 'no start') }), LOST],
-      'broken broken broken broken unknown',
-    ],
+    ['is never forgotten', repeat(20, { code: CHANGED }), Array(20).fill('unknown').join(' ')],
+    ['stays open whatever the configuration tests', [{ code: CHANGED, yaml: 'system: etcd' }], 'unknown'],
     [
       'is green while it is expected, and no longer',
-      [...repeat(4, { code: FAILED, isExpected: true }), { code: FAILED }],
-      'pass pass pass pass violation',
+      ['2026-11-30', '2026-11-29'].map((day) => ({ code: FAILED, yaml: expectUntil(day) })),
+      'pass violation',
     ],
     ['opens again on the commit that failed', [CLOSING, { code: FAILED }], 'pass violation'],
     [
@@ -109,11 +105,21 @@ describe('an open violation', () => {
   it('of uncommitted code fails the same files, also once they are committed', async () => {
     const dirty = { ...FAILED, commit: 'aa-dirty' };
     const codes = [dirty, { ...FAILED, commit: 'bb' }, { ...CHANGED, commit: 'aa-dirty' }];
-    const { outcomes } = await playNights(
-      codes.map((code) => ({ code })),
-      dirty,
+    expect(
+      (
+        await playNights(
+          codes.map((code) => ({ code })),
+          dirty,
+        )
+      ).outcomes,
+    ).toBe('violation violation unknown');
+  });
+
+  it('that a rerun of an older commit has closed stays open on other code', async () => {
+    const nights = [CLOSING, { code: { commit: 'cc' } }];
+    expect((await playNights(nights, FAILED, [buildNightlyRun(1, [], { ...CHANGED, startedAt: 0 })])).outcomes).toBe(
+      'pass unknown',
     );
-    expect(outcomes).toBe('violation violation unknown');
   });
 
   it('has its card, report, bundle and command, and says how many replays are missing', async () => {
@@ -127,13 +133,30 @@ describe('an open violation', () => {
     expect(page.failures).toMatchObject([{ recurrence: { seenOn: 1, last: '2026-11-01' } }]);
   });
 
-  it('that is set aside is named', async () => {
-    expect(renderSummary((await playNights(repeat(4, LOST))).page)).toMatch(/PASS.*Set aside:.*stale/s);
+  it('has a file for repro after its trial was deleted', async () => {
+    const { store, paths, trial, recall } = await playNights([]);
+    store.deleteTrial(trial);
+    const carried = carryOpenFailures(buildNightlyRun(2, [], CHANGED), recall(CHANGED).open);
+    const [item] = exportCarriedItems(carried, { store, paths });
+    expect(await resolveInput(join(paths.out, item?.bundle ?? ''))).toMatchObject({
+      kind: 'spec',
+      oracle: WRONG_ANSWER,
+    });
+  });
+
+  it('is replayed by one shard', async () => {
+    const { recall } = await playNights([]);
+    expect([1, 2, 3].flatMap((index) => recall(CHANGED, '', { index, count: 3 }).open)).toHaveLength(1);
   });
 
   it('counts in a merged run even if no shard replayed it', async () => {
     const { runs, paths } = await playNights([]);
-    const merge = (code: TestedCode) => carryUnreplayedFailures(buildNightlyRun(2, [buildItem()], code), runs, paths);
+    const merge = (code: TestedCode) =>
+      carryUnreplayedFailures(
+        buildNightlyRun(2, [buildItem()], { ...code, startedAt: Date.now() + 1000 }),
+        runs,
+        paths,
+      );
     expect([FAILED, CHANGED].map(merge).map(nightlyOutcomeOf)).toEqual(['violation', 'unknown']);
     expect(merge(FAILED).items[0]?.bundle).toMatch(/^bundles\/open-/);
   });
@@ -148,31 +171,13 @@ describe('an open violation', () => {
     }
   });
 
-  it('that was set aside fails a merged run of the code that failed', async () => {
-    const { runs, paths } = await playNights(repeat(4, LOST));
-    const merge = (code: TestedCode) => carryUnreplayedFailures(buildNightlyRun(9, [buildItem()], code), runs, paths);
-    expect([FAILED, CHANGED].map(merge).map(nightlyOutcomeOf)).toEqual(['violation', 'pass']);
-  });
-
-  it('is set aside if its replays keep failing under an expected id, whatever passes in between', async () => {
-    const { outcomes } = await playNights(repeat(4, { ...LOST, cleanRuns: 2, failedRuns: 1 }));
-    expect(outcomes).toBe('unknown unknown unknown pass');
-  });
-
-  it('outlives the record of the night that found it', async () => {
-    const { runs } = await playNights([{ code: CHANGED }]);
-    expect(buildFailureHistories(runs.slice(1))).toMatchObject([{ isGone: false, failedCode: [] }]);
-  });
-
-  it('keeps its trial from pruning, although a newer one has the same failure', async () => {
-    const { runs, store, found, storeFailure } = await playNights([]);
+  it('keeps its trial from pruning until it is closed, although a newer one has the same failure', async () => {
+    const { store, list, trial, storeFailure } = await playNights([]);
     await storeFailure(2);
-    const listDeleted = () => planPrune(store, { olderThanMs: 0 }, Infinity).deleted.map(({ trial }) => trial);
-    expect(listDeleted()).toEqual([found.trial]);
-    const runLog = openNightlyRunLog(store.directory, 'write');
-    for (const run of runs) runLog.save(run);
-    runLog.close();
+    const listDeleted = () => planPrune(store, { olderThanMs: 0 }, Infinity).deleted.map((one) => one.trial);
     expect(listDeleted()).toEqual([]);
+    list.addReplay({ failure: stale.id, isGone: true, cleanRuns: 22, sentence: '' }, CHANGED);
+    expect(listDeleted()).toEqual([trial]);
   });
 });
 

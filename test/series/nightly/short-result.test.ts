@@ -8,6 +8,10 @@ import { renderIndex } from '../../../reports/nightly/index-page.ts';
 import { buildNightlyPage, type NightlyPage } from '../../../reports/nightly/page-data.ts';
 import { renderSummary } from '../../../reports/nightly/summary.ts';
 import { fingerprintOfReason } from '../../../series/identity/fingerprint.ts';
+import { createFind } from '../../../series/investigation/investigate.ts';
+import { describeFind } from '../../../series/nightly/find-results.ts';
+import { parseSpec } from '../../../trial/spec/spec.ts';
+import { buildFailure, expecting, openList } from '../failure/records.ts';
 import { buildItem, buildNightlyRun, buildReplays, titled } from './records.ts';
 
 const HEADLINE = 'The write was in the 57 bytes of wal.log that n1 lost.';
@@ -92,17 +96,15 @@ it('a pass names three of many gaps, and --verbose all', () => {
 });
 
 it('a new failure does not borrow the name and headline of an expected one in the same trial', () => {
-  const both = { ...excused, isExpected: false, symptoms: [excused.fingerprint, lost.fingerprint] };
-  const item = new KnownFailures([], expected).identify(both);
-  const text = inTerminal(buildNightlyPage(buildNightlyRun(1, [item]), []));
+  const listings = openList().see(
+    buildFailure([excused.fingerprint, lost.fingerprint]),
+    expecting(excused.fingerprint.id),
+  );
+  const find = { ...createFind({ spec: parseSpec({ seed: 1 }) }), listings };
+  const items = describeFind({ id: 'trial', title: '', again: null }, find).map(buildItem);
+  expect(items).toMatchObject([{ id: 'trial', fingerprint: lost.fingerprint }, { isExpected: true }]);
+  const text = inTerminal(buildNightlyPage(buildNightlyRun(1, items), []));
   expect(text).toContain('Acknowledged write lost: It occurred beside another failure');
-});
-
-it('an expected failure is listed even behind another one in the same trial', () => {
-  const both = { ...lost, symptoms: [lost.fingerprint, excused.fingerprint] };
-  expect(new KnownFailures([], expected).identifySeparate(both)).toMatchObject([
-    { fingerprint: excused.fingerprint, isExpected: true },
-  ]);
 });
 
 it('an expected failure that is still open is not called mistyped', () => {

@@ -5,7 +5,6 @@ import {
   computeTrends,
   describeRecurrence,
   findGoneFailures,
-  findOpenFailures,
   groupFailures,
 } from '../../../reports/nightly/trends.ts';
 import { buildFailedItem, buildItem, buildNightlyRun, buildReplays } from './records.ts';
@@ -66,16 +65,15 @@ describe('the comparison with earlier nights', () => {
     ])
       expect(findGoneFailures(buildNightlyRun(2, [other]), earlier)).toEqual([]);
     const again = buildNightlyRun(2, [buildItem({ check: 'a' })]);
-    expect(findOpenFailures(again, earlier)).toMatchObject([{ last: '2026-11-01', fingerprint: stale.fingerprint }]);
     expect(findGoneFailures(again, earlier)).toMatchObject([{ fingerprint: crash.fingerprint }]);
     expect(findGoneFailures({ ...again, ...buildReplays(stale) }, earlier)).toHaveLength(2);
   });
 
-  it('reports failures as gone only if the night finished', () => {
-    const earlier = [buildNightlyRun(1, [stale]), buildNightlyRun(2, [stale, crash]), buildNightlyRun(3, [crash])];
-    const tonight = buildNightlyRun(4, [crash, good], buildReplays(stale));
+  it('reports a failure that it did not replay as gone only if the night finished', () => {
+    const earlier = [buildNightlyRun(1, [crash]), buildNightlyRun(2, [crash])];
+    const tonight = buildNightlyRun(4, [good]);
     expect(findGoneFailures(tonight, earlier)).toMatchObject([
-      { fingerprint: stale.fingerprint, seenOn: 2, last: '2026-11-02' },
+      { fingerprint: crash.fingerprint, seenOn: 2, last: '2026-11-02' },
     ]);
     for (const change of [
       { interrupted: true },

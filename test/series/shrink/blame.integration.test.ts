@@ -6,10 +6,15 @@ import { crashPointOf } from '../../../nemesis/crash-point.ts';
 import type { ScheduledFault } from '../../../nemesis/scheduling/schedule.ts';
 import { chance, draws } from '../../../runtime/draw.ts';
 import { parseIdentity } from '../../../series/identity/text.ts';
+import type { StageContext } from '../../../series/investigation/investigate.ts';
+import { createFind } from '../../../series/investigation/investigate.ts';
+import { blame } from '../../../series/investigation/stages/blame.ts';
+import { createTryRun } from '../../../series/shrink/try-run.ts';
 import type { TrialSummary } from '../../../series/summary.ts';
 import { Tally } from '../../../series/tally.ts';
 import type { CompleteSpec } from '../../../trial/spec/schema.ts';
 import { parseSpec } from '../../../trial/spec/spec.ts';
+import { expecting } from '../failure/records.ts';
 import { createScriptedRunner } from '../scripted-results.ts';
 import { buildSummary, WRONG_ANSWER } from '../summaries.ts';
 
@@ -46,7 +51,16 @@ async function findNeeds(
   const spec = buildSpec(seed);
   const runner = createScriptedRunner((candidate) => (fails(candidate) ? fail(candidate) : otherwise));
   const find = buildSummary('violation', fail(spec));
-  return (await runExperiment(spec, find, { runner, tally: new Tally(), signal }))?.blame?.needs;
+  const context = {
+    runner,
+    signal,
+    tally: new Tally(),
+    source: expecting(),
+    tryRun: createTryRun(runner),
+    report() {},
+  };
+  const result = await blame(createFind({ spec, run: find }), context as unknown as StageContext);
+  return result.blame?.needs;
 }
 
 const has = (isHarmful: (fault: ScheduledFault) => boolean) => (spec: CompleteSpec) => spec.schedule.some(isHarmful);

@@ -4,6 +4,7 @@ import type { Json } from '../../../history/operation.ts';
 import { because, buildVerdictReasons, reasonsOf } from '../../../history/reasons/reason.ts';
 import { MemoryRecorder } from '../../../history/store/memory-recorder.ts';
 import { trialOfHistory } from '../../../reports/trial/trial-data.ts';
+import { splitFailure } from '../../../series/failure/grouping.ts';
 import { isSameFailure } from '../../../series/identity/compare.ts';
 import { listAllFingerprints } from '../../../series/identity/examine.ts';
 import { identifyAnomalies, listSymptoms } from '../../../series/identity/identify.ts';
@@ -14,6 +15,7 @@ import { TrialRun } from '../../../trial/trial-run.ts';
 import { oracleOf } from '../../../trial/verdict/oracle.ts';
 import { addSanitizerReports, isAlsoVacuous } from '../../../trial/verdict/sanitizer-reports.ts';
 import { SanitizerReader } from '../../../world/lifecycle/sanitizers/reader.ts';
+import { splitSymptoms } from '../../series/failure/records.ts';
 
 const renderRace = (first: number, second: number) => `WARNING: ThreadSanitizer: data race (pid=${first})
   Write of size 4 at 0x556e by thread T1:
@@ -73,8 +75,7 @@ it.each([
 it('a report shares its failure with no other', async () => {
   const symptoms = fingerprintsOf(await judgeOutput(TWO_RACES));
   expect(symptoms).toHaveLength(2);
-  const result = new KnownFailures().identify({ fingerprint: null, symptoms });
-  expect(result.symptoms).toEqual(symptoms.slice(0, 1));
+  expect(splitSymptoms(symptoms).map(({ failure }) => failure.fingerprint)).toEqual(symptoms);
 });
 
 it('a report keeps its id when its lines move', async () => {
@@ -98,10 +99,10 @@ it('a later crash is a finding of its own, which the report alone does not repro
 
 it('a second report is listed with its place, and is not taken for the first in a replay', async () => {
   const symptoms = fingerprintsOf(await judgeOutput(TWO_RACES));
-  const known = new KnownFailures();
-  const [first, second] = known.identifySeparate({ fingerprint: null, symptoms });
+  const [first, second] = splitSymptoms(symptoms).map(({ failure }) => failure);
   expect(second?.finding?.headline).toMatch(/^Data race at a.cc:6 \(get\(int, int\)\)\. /);
-  expect(known.identify(first!, second?.fingerprint?.id).fingerprint).toEqual(symptoms[0]);
+  const [replayed] = splitFailure({ ...first!, fingerprint: second!.fingerprint }, [], new Set());
+  expect(replayed?.failure.fingerprint).toEqual(symptoms[0]);
 });
 
 it.each([true, false])('a vacuous trial with a report is retried only if that is expected: %s', async (isExpected) => {

@@ -5,6 +5,7 @@ import { runHuntItem } from '../../../../series/nightly/execute/hunt.ts';
 import { planNightlyRun } from '../../../../series/nightly/plan.ts';
 import type { HuntItem } from '../../../../series/nightly/plan-item.ts';
 import { parseConfig } from '../../../../trial/project/config-file.ts';
+import { FIRST_NIGHT } from '../../failure/records.ts';
 import { buildSummary, scriptRunner } from '../../summaries.ts';
 import { type HUNT, passJob } from './scripted-store.ts';
 
@@ -27,6 +28,7 @@ it('a night hunts with branches, says how many changes they crashed at, and does
       store,
       runner: scriptRunner(() => buildSummary('pass', { traceHash: 'the same', ok: 100 })),
       createExecutor,
+      ...FIRST_NIGHT,
       paths: { store: store.directory, out: store.directory },
       budgetMs: 600_000,
       limitMs: 600_000,
