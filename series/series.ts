@@ -19,7 +19,7 @@ export interface JobSignals {
   readonly closing: AbortSignal;
   /** Called when a thread or a queue's worker takes the job, which may have had to wait. */
   readonly onTaken?: () => void;
-  /** Called when the job has seen a failure, and goes on to check it. A budget then lets it finish. */
+  /** Called when the job has seen a failure, and goes on to check it. A handover to processes then waits for it. */
   readonly onFailure?: () => void;
 }
 

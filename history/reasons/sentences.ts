@@ -139,7 +139,7 @@ export const SENTENCES = {
   'raft-unrecognised': ({ name, advice }: StringFields<'name' | 'advice'>) =>
     `no message of a ${name === 'vote' ? 'voter' : name} was recognised, so Raft's rules were not checked; name ${advice}`,
   'variable-lacking': ({ names, advice }: StringFields<'name' | 'names' | 'advice'>) =>
-    `the recorded trial depended on ${names} in its environment; export the same here; ` +
+    `the recorded trial may need ${names} in its environment; export the same here; ` +
     `if the failure has nothing to do with it, ${advice}`,
   'raft-state-unusable': ({ node, cause }: StringFields<'node' | 'cause'>) =>
     `the raft_state of ${node} is of no use: ${cause}`,
@@ -352,6 +352,10 @@ export const SENTENCES = {
   'aid-alone-fails': () => "the bug's aid alone fails in the same way",
   'clients-unchecked': ({ failure }: StringFields<'failure'>) =>
     `the hunt ended before it had checked whether this failure comes only from the crash of the clients; hunt longer. ${failure}`,
+  'trial-overdue': () =>
+    'the trial was overdue when the budget ended, so the store may be hanging; hunt this seed with a longer --budget',
+  'failure-unidentified': () =>
+    'the trial failed, but was stopped before its failure had an id; hunt this seed with a longer --budget',
   'clients-crashed': () =>
     'the clients crashed with the nodes, so the system file lost its variables; check that it needs none, such as a counter',
   'never-tested': ({ name }: StringFields<'name'>) => `${name} took effect in no trial that passed`,

@@ -1,8 +1,7 @@
 /**
- * Enforces the time budget of a hunt (a search through many seeds). No job starts after the budget, and those that
- * still run at the cutoff, a grace period later, are aborted and do not count. But a job that is waiting for the store
- * may be about to show a hang. It is left to its own deadline, because only that tells a hang from a slow store.
- * Nor is a job aborted while it checks a failure that it has seen.
+ * Enforces the time budget of a hunt (a search through many seeds). No job starts after the budget, and all that still
+ * run at the cutoff, a grace period later, are aborted. Such a job counts only for a failure that it has seen. But one
+ * that is waiting for the store may be about to show a hang, so seeds.ts counts it as unknown.
  */
 
 import { abortAfter } from '../../runtime/abort-after.ts';
@@ -23,10 +22,10 @@ export const createCutoffSignal = (budgetMs: number | undefined): AbortSignal =>
 
 export interface CutoffOptions<Job> {
   readonly cutoff: AbortSignal;
-  /** Whether a job that has run for so long at the cutoff goes on to its own end. */
-  mustFinish(job: Job, ranMs: number): boolean;
-  /** Called for a job that was aborted at the cutoff, and had shown no failure. */
-  onStopped(job: Job): void;
+  /** Whether a job goes on after this cutoff, as it may hang or is checking a failure. Default: none does. */
+  mayGoOn?(job: Job, ranMs: number, hasFailure: boolean): boolean;
+  /** Returns what counts for a job that was aborted after so long, and has no result. */
+  onStopped(job: Job, ranMs: number): readonly TrialSummary[];
 }
 
 export function withCutoff<Job>(executor: JobExecutor<Job>, options: CutoffOptions<Job>): JobExecutor<Job> {
@@ -51,14 +50,15 @@ export function withCutoff<Job>(executor: JobExecutor<Job>, options: CutoffOptio
       hasFailure = true;
       given.onFailure?.();
     };
+    let ranMs = 0;
     const cutOff = (): void => {
-      if (!hasFailure && !options.mustFinish(job, performance.now() - startedAt)) stop.abort();
+      ranMs = performance.now() - startedAt;
+      if (!options.mayGoOn?.(job, ranMs, hasFailure)) stop.abort();
     };
     running.add(cutOff);
     const trials = await executor.run(job, { signal: stop.signal, closing, onTaken, onFailure });
     running.delete(cutOff);
-    if (trials.length === 0 && cutoff.aborted && !signal.aborted) options.onStopped(job);
-    return trials;
+    return trials.length === 0 && cutoff.aborted && !signal.aborted ? options.onStopped(job, ranMs) : trials;
   }
   return { capacity: () => (cutoff.aborted ? 0 : executor.capacity()), run };
 }

@@ -76,8 +76,12 @@ export function planSimulatorShare(
     limit(executor) {
       const limited = withCutoff(executor, {
         cutoff: handover.signal,
-        mustFinish: ({ branch }, ranMs) => ranMs > Math.max(hungAfterMs, estimateBranchMs(branch)),
-        onStopped: (job) => tally.noteStopped(job),
+        mayGoOn: ({ branch }, ranMs, hasFailure) =>
+          hasFailure || ranMs > Math.max(hungAfterMs, estimateBranchMs(branch)),
+        onStopped(job) {
+          tally.noteStopped(job);
+          return [];
+        },
       });
       const isHalfDone = (): boolean => tally.seeds >= (seeds ?? Infinity) / 2;
       return {

@@ -4,11 +4,12 @@
  * most useful seeds first. driver.ts calls this for each world of a hunt.
  */
 
+import { because } from '../../history/reasons/reason.ts';
 import { SEED_MAX } from '../../runtime/draw.ts';
 import { traitsOf } from '../../world/traits.ts';
 import { isCounted } from '../purposes.ts';
 import { type JobExecutor, runSeries, type SeriesOptions } from '../series.ts';
-import type { TrialSummary } from '../summary.ts';
+import { summarizeWithoutVerdict, type TrialSummary } from '../summary.ts';
 import { AgedJobs, estimateBranchMs } from './aged/jobs.ts';
 import { GRACE_MS, withCutoff } from './budget.ts';
 import { metUnstatedLimit } from './first-shapes.ts';
@@ -106,9 +107,10 @@ function prioritizeSeeds(hunt: Hunt, seedExecutor: SeedExecutor, end: number, li
 }
 
 /**
- * Wraps the executor to abort its jobs at the cutoff, except those that may hang although others have ended. On
- * processes, a trial that is past its planned time is waiting for the store. A hosted node's trial takes milliseconds,
- * unless the node loops. How long a traced trial takes is not known, so it must have taken half of the budget.
+ * Wraps the executor to abort its jobs at the cutoff. One that may be hanging, although others have ended, is unknown.
+ * On processes, a trial that is past its planned time is waiting for the store. A hosted node's trial takes
+ * milliseconds, unless the node loops. How long a traced trial takes is not known, so it must have taken half of the
+ * budget.
  */
 function applyCutoff(
   cutoff: AbortSignal,
@@ -131,8 +133,12 @@ function applyCutoff(
     { capacity: () => executor.capacity(), run },
     {
       cutoff,
-      mustFinish: (job, ranMs) => hasResult && ranMs > plannedMs(job),
-      onStopped: (job) => tally.noteStopped(job),
+      onStopped(job, ranMs) {
+        if (hasResult && ranMs > plannedMs(job))
+          return [summarizeWithoutVerdict({ seed: job.from, world: hunt.world }, 'unknown', because('trial-overdue'))];
+        tally.noteStopped(job);
+        return [];
+      },
     },
   );
 }

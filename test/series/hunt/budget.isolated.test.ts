@@ -38,9 +38,9 @@ it.each([1, 9000, 25_000, 60_000])('no trial starts that cannot end with a budge
   expect(ms).toBeLessThanOrEqual(Math.max(6000, budgetMs + 2000));
 });
 
-it('a store that is slow to recover when the budget ends is not accused', async () => {
-  const { tally } = await huntFor(20_000, null, { overheadMs: (seed) => (seed === 1 ? 29_000 : 1000) });
-  expect({ outcome: tally.outcome, stopped: tally.stopped }).toEqual({ outcome: 'pass', stopped: [] });
+it('a store that has not recovered at the cutoff is neither accused nor passed', async () => {
+  const { tally, ms } = await huntFor(20_000, null, { overheadMs: (seed) => (seed === 1 ? 29_000 : 1000) });
+  expect({ outcome: tally.outcome, ms }).toEqual({ outcome: 'unknown', ms: 27_000 });
 });
 
 it('a hunt in which no trial ends stops at the cutoff, and does not pass', async () => {
@@ -83,7 +83,7 @@ async function withStuckSeed(
 }
 
 it.each([
-  [0, 'violation', []],
+  [0, 'unknown', []],
   [66_000, 'pass', [2]],
 ])(
   'a hunt whose last trial began after %i ms, and has not ended at the cutoff, is %s',
@@ -98,12 +98,13 @@ it('a contradiction counts, although the budget stopped its trial', async () => 
   expect([...(await withStuckSeed(hunt, { takenMs: 66_000, shown })).finds.keys()]).toEqual(shown);
 });
 
-it('the budget does not stop the check of a failure', async () => {
-  expect((await withStuckSeed(hunt, { takenMs: 66_000, checksFailure: true })).outcome).toBe('violation');
+it('the budget stops the check of a failure, which then counts as it stands', async () => {
+  const shown = [buildSummary('unknown', { seed: 2 })];
+  expect((await withStuckSeed(hunt, { takenMs: 66_000, checksFailure: true, shown })).outcome).toBe('unknown');
 });
 
-it.each([1, 2])('a hosted node that hangs in seed %i runs until its own limit', async (seed) => {
-  expect((await withStuckSeed(createHostedHunt({}, [], 1000), { seed })).outcome).toBe('violation');
+it.each([1, 2])('a hosted node that hangs in seed %i makes the hunt unknown', async (seed) => {
+  expect((await withStuckSeed(createHostedHunt({}, [], 1000), { seed })).outcome).toBe('unknown');
 });
 
 it('no trial begins after the cutoff', async () => {
