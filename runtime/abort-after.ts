@@ -1,4 +1,4 @@
-import { setMaxListeners } from 'node:events';
+import { addAbortListener, setMaxListeners } from 'node:events';
 
 const TIMER_MS_MAX = 2 ** 31 - 1;
 
@@ -9,4 +9,12 @@ export function abortAfter(ms: number, ...others: readonly AbortSignal[]): Abort
   const signal = AbortSignal.any([timeout.signal, ...others]);
   setMaxListeners(0, signal);
   return signal;
+}
+
+/** Resolves to null at the signal, if the promise has not settled by then. */
+export function raceAbort<T>(promise: Promise<T>, signal: AbortSignal | undefined): Promise<T | null> {
+  if (signal === undefined) return promise;
+  const { promise: stopped, resolve } = Promise.withResolvers<null>();
+  const listener = addAbortListener(signal, () => resolve(null));
+  return Promise.race([promise, stopped]).finally(() => listener[Symbol.dispose]());
 }

@@ -10,11 +10,11 @@
  * 6. adds it to the caller's tally, tagged with the purpose for which it ran (purposes.ts).
  */
 
-import { addAbortListener } from 'node:events';
-import { rmSync } from 'node:fs';
 import { availableParallelism } from 'node:os';
 import { because, ReasonError } from '../history/reasons/reason.ts';
 import type { ResultsDatabase } from '../history/store/results-database.ts';
+import { discardTrials } from '../history/store/results-folder.ts';
+import { raceAbort } from '../runtime/abort-after.ts';
 import type { ReplDriver } from '../trial/repl/driver.ts';
 import { systemOf } from '../trial/spec/definitions.ts';
 import { needsPrivateNetwork } from '../trial/spec/network.ts';
@@ -23,9 +23,9 @@ import { hasPickedOperations } from '../trial/spec/script.ts';
 import { trialTimeLimitMs } from '../trial/spec/time-limit.ts';
 import { traitsOf, type WorldKind } from '../world/traits.ts';
 import { WorldComparison } from './confirm/compare-worlds.ts';
+import { lacksOnlyFaults } from './confirm/fault-free-spec.ts';
 import { type ConfirmOptions, confirmSimulatedFailure } from './confirm/program-failure.ts';
-import { type ChildRunOptions, TrialProcessPool } from './executors/children.ts';
-import { discardTrial } from './executors/reproducible-run.ts';
+import { type ChildRunOptions, REPORT_MS_MAX, TrialProcessPool } from './executors/children.ts';
 import { runStored, withScratchDatabase } from './executors/stored-run.ts';
 import { TrialThreadPool } from './executors/threads.ts';
 import { simulateUnrecorded } from './executors/unrecorded-run.ts';
@@ -50,7 +50,9 @@ export interface RunnerOptions {
   readonly onPreflightError?: (error: string) => void;
 }
 
-export interface RunnerTrialOptions extends Omit<ChildRunOptions, 'earlier' | 'preflight'>, ConfirmOptions {
+export interface RunnerTrialOptions
+  extends Omit<ChildRunOptions, 'earlier' | 'preflight' | 'images' | 'graceMs'>,
+    ConfirmOptions {
   /** Gets the trial, and its reruns if there are any. */
   readonly tally: Pick<Tally, 'add'>;
   /** Once this is aborted, the trial does not begin any more. */
@@ -91,6 +93,8 @@ const RERUN_PURPOSES: readonly Purpose[] = ['repeat', 'baseline', 'variant'];
 const TRIALS_PER_CORE_MAX = 6;
 /** A trial counts as overloaded if the machine was overloaded for more than this share of its time. */
 const OVERLOADED_SHARE = 0.4;
+/** A recording only repeats a known failure, so the verdict of a part of it is not worth a long wait. */
+const RECORDING_GRACE_MS = 2000;
 
 export class Runner {
   /**
@@ -141,8 +145,7 @@ export class Runner {
     const unconfirmed = await this.#runWithOverloadRetry(spec, { ...options, preflight: preflight?.preflight });
     if (unconfirmed === null) return null;
     const runInstead = (other: CompleteSpec): Promise<TrialSummary | null> => {
-      if (store && unconfirmed.stored) discardTrial(store, unconfirmed.stored.id);
-      if (unconfirmed.stored?.reportPath) rmSync(unconfirmed.stored.reportPath, { force: true });
+      if (store && unconfirmed.stored) discardTrials(store, [unconfirmed.stored.id]);
       return this.run(other, { ...options, closing: undefined, onTaken: undefined });
     };
     if (this.#profiles.learnNetwork(spec, unconfirmed)) return runInstead(spec);
@@ -156,10 +159,20 @@ export class Runner {
       // Expecting the trial's failure must not hide that of the preflight.
       if (options.examines) tally.add({ ...preflight, purpose: 'confirmation' });
     }
-    const compare = () =>
-      this.#comparison.compare(spec, unconfirmed, (faultFree) => this.#runAuxiliary(faultFree, options));
+    const findings: { passesWithoutFaults?: true } = {};
+    const runAuxiliary = async (other: CompleteSpec): Promise<TrialSummary | null> => {
+      const result = await this.#runAuxiliary(other, options);
+      if (result?.outcome === 'pass' && lacksOnlyFaults(other, spec)) findings.passesWithoutFaults = true;
+      return result;
+    };
+    const compare = () => this.#comparison.compare(spec, unconfirmed, runAuxiliary, options.signal);
     const checked = await confirmSimulatedFailure(spec, unconfirmed, options, compare);
-    const trial = { ...checked, purpose, ...(unconfirmed.outcome === 'violation' && purpose !== 'seed' && { spec }) };
+    const trial = {
+      ...checked,
+      ...findings,
+      purpose,
+      ...(unconfirmed.outcome === 'violation' && purpose !== 'seed' && { spec }),
+    };
     tally.add(trial);
     return trial;
   }
@@ -179,10 +192,7 @@ export class Runner {
         ? simulateUnrecorded(preflight, options)
         : this.#threads.run(preflight, trialTimeLimitMs(preflight), this.#closing.signal, options),
     );
-    if (found === null || signal === undefined) return found;
-    const { promise: stopped, resolve } = Promise.withResolvers<null>();
-    const listener = addAbortListener(signal, () => resolve(null));
-    return Promise.race([found, stopped]).finally(() => listener[Symbol.dispose]());
+    return found && raceAbort(found, signal);
   }
 
   /** Runs a trial that only helps to judge another one, and is not recorded. */
@@ -223,20 +233,26 @@ export class Runner {
     const first = await this.#runOnce(spec, options, systemOf(spec).existingCluster !== undefined);
     if (first === null) return null;
     if (!hasRealTime || first.trial.stored?.interrupted) return first.trial;
-    // `doubt` marks a crash or a missed deadline. Stopping the trial may have caused that, so it is not a violation.
-    if (first.wasStopped && first.trial.doubt !== undefined) return resolveRerun(first.trial, null, options.store);
+    if (mayComeFromStop(first)) return resolveRerun(first.trial, null, options.store);
     if (!needsRerunAlone(first.trial, first.ranConcurrently)) return first.trial;
     if (spec.byHand) return resolveRerun(first.trial, null, options.store);
     options.onRerun?.();
     const alone = await this.#runOnce(spec, { ...options, closing: undefined, rank: -1 }, true);
-    const resolved = resolveRerun(first.trial, alone?.trial ?? null, options.store);
+    const resolved = resolveRerun(
+      first.trial,
+      alone === null || mayComeFromStop(alone) ? null : alone.trial,
+      options.store,
+    );
     // A second violation replaces the first, which may have been another failure.
     const other = resolved.outcome === 'violation' ? first : alone;
     if (other !== null) options.tally.add({ ...other.trial, purpose: 'confirmation' });
     return resolved;
   }
 
-  /** Runs a trial to its end and records it. Throws if its process crashed or hung, and left no verdict. */
+  /**
+   * Runs a trial to its end and records it. Throws if its process crashed or hung, and left no verdict. A trial with
+   * the purpose 'recording' also throws, and leaves nothing, if it has not ended soon after its signal.
+   */
   async record(
     spec: CompleteSpec,
     options: RunnerTrialOptions & { readonly store: ResultsDatabase },
@@ -260,7 +276,7 @@ export class Runner {
       run: async (spec, signals) => {
         // Only collect the trials, because the series may have to tally them in the order of their jobs.
         const trials: TrialSummary[] = [];
-        // The budget must not stop the further runs that decide whether a failure is the store's.
+        // A handover must not stop the further runs that decide whether a failure is the store's.
         const checks = signals.onFailure && { onRerun: signals.onFailure, onComparing: signals.onFailure };
         await this.run(spec, { ...checks, ...options, ...signals, tally: { add: (trial) => void trials.push(trial) } });
         return trials;
@@ -292,20 +308,32 @@ export class Runner {
     if (!mayRun) return null;
     if (!isAlone) options.onTaken?.();
     const { store: database } = options;
-    const onEvent = (event: TrialEvent): void =>
-      'preflightError' in event ? this.notePreflightError(event.preflightError) : options.onEvent?.(event);
-    const awaitsVerdict = this.#inProcess && database !== undefined;
+    let id: string | undefined;
+    const onEvent = (event: TrialEvent): void => {
+      if ('began' in event) id = event.began;
+      if ('preflightError' in event) this.notePreflightError(event.preflightError);
+      else options.onEvent?.(event);
+    };
+    // An existing cluster needs the time to be healed.
+    const isRecording = options.purpose === 'recording' && systemOf(spec).existingCluster === undefined;
+    // In this process, a stopped trial could take as long as it needs for its verdict.
+    const graceMs = isRecording ? RECORDING_GRACE_MS : this.#inProcess && database ? REPORT_MS_MAX : undefined;
     const run = async (signal: AbortSignal) => {
       const startedAt = performance.now();
       const overloadedMsBefore = this.#overloadedMs;
       const startedBefore = this.#startedCount;
       const runningAtStart = this.#running;
+      const images = await this.#threads.findImages(spec);
       const trial = await (this.#runsInProcess(spec) && database !== undefined
-        ? runStored(spec, { ...options, store: database }, onEvent)
-        : this.#children.run(spec, timeLimitMsOf(spec, options), { ...options, signal, onEvent, awaitsVerdict }));
+        ? runStored(spec, { ...options, images, store: database }, onEvent)
+        : this.#children.run(spec, timeLimitMsOf(spec, options), { ...options, images, signal, onEvent, graceMs }));
       if (options.onlyStart) this.startMs = performance.now() - startedAt;
       const wasStopped = signal.aborted || this.#closing.signal.aborted;
       if (wasStopped && database === undefined && !hasFailed(trial)) return null;
+      if (wasStopped && isRecording && trial.stored === undefined) {
+        if (database && id) discardTrials(database, [id]);
+        return null;
+      }
       const overloaded = this.#overloadedMs - overloadedMsBefore > OVERLOADED_SHARE * (performance.now() - startedAt);
       return {
         trial: { ...trial, overloaded },
@@ -348,6 +376,10 @@ export class Runner {
 /** Whether a stopped trial is worth reporting: it found a violation, or broke after operations had succeeded. */
 const hasFailed = ({ outcome, ok }: TrialSummary): boolean =>
   outcome === 'violation' || (outcome === 'broken' && ok > 0);
+
+/** `doubt` marks a crash or a missed deadline. Stopping the trial may have caused that, so it is not a violation. */
+const mayComeFromStop = ({ trial, wasStopped }: { trial: TrialSummary; wasStopped: boolean }): boolean =>
+  wasStopped && trial.doubt !== undefined;
 
 const timeLimitMsOf = (spec: CompleteSpec, options: RunnerTrialOptions): number =>
   Math.min(trialTimeLimitMs(spec), options.limitMs ?? Infinity);

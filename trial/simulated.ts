@@ -26,7 +26,10 @@ export interface SimulateOptions extends DriveOptions {
   readonly listsFiles?: boolean;
   /** The variables that the programs inherit in place of this process's environment. */
   readonly inherited?: EnvVariables | undefined;
-  /** Where a trial with images finds and leaves them. It is only for runs without details. */
+  /**
+   * Where a trial with images finds and leaves them. A run with details leaves none, and has details only from its
+   * image on. Images depend on the environment, so a run with `inherited` uses none.
+   */
   readonly images?: ImageCache | undefined;
   /** Stops for a debugger. The trial then runs only once, and nothing limits its real time. */
   readonly debug?: DebugStops;

@@ -15,6 +15,7 @@ import { namesRefusedCall } from '../../history/reasons/reason.ts';
 import { MS } from '../../history/time-units.ts';
 import { withoutCrashPoint } from '../../nemesis/crash-point.ts';
 import { findEarlyPoint } from '../../nemesis/scheduling/moments.ts';
+import { raceAbort } from '../../runtime/abort-after.ts';
 import { joinWithAnd, truncate } from '../../runtime/text.ts';
 import { systemOf } from '../../trial/spec/definitions.ts';
 import { listPossibleFaults } from '../../trial/spec/possible-faults.ts';
@@ -29,6 +30,7 @@ import {
   FURTHER_SEEDS,
   failsSameCheck,
   type RunAuxiliaryTrial,
+  STOPPED,
 } from './cross-check.ts';
 import { buildFaultFreeSpec, isFaultFree, removeFaults } from './fault-free-spec.ts';
 import { whyNotOnProcesses } from './udp-limits.ts';
@@ -60,15 +62,20 @@ export class WorldComparison {
 
   /**
    * Resolves to undefined if nothing was compared, or only optional calls were ruled out. Comparisons run one at a
-   * time, so that each can use the results of earlier ones.
+   * time, so that each can use the results of earlier ones. A stopped one runs no trial, so it does not wait.
    */
-  compare(spec: CompleteSpec, failed: TrialSummary, run: RunAuxiliaryTrial): Promise<CrossWorldResult | undefined> {
+  compare(
+    spec: CompleteSpec,
+    failed: TrialSummary,
+    run: RunAuxiliaryTrial,
+    signal?: AbortSignal,
+  ): Promise<CrossWorldResult | undefined> {
     // A branch goes on from a trial that passed with the same kinds of faults, so its failure is not common.
     if (findEarlyPoint(spec.schedule) !== undefined && !needsConfirmation(failed)) return Promise.resolve(undefined);
-    const result = this.#queueTail.then(
+    const result = raceAbort(this.#queueTail, signal).then(
       async () => (await this.#compareWithoutFaults(spec, failed, run)) ?? this.#compareWithFaults(spec, failed, run),
     );
-    this.#queueTail = result.catch(() => {});
+    this.#queueTail = Promise.allSettled([this.#queueTail, result]).then(() => {});
     return result;
   }
 
@@ -121,7 +128,7 @@ export class WorldComparison {
     const worlds = judgeWithFaults(failed, check, leftOut);
     // Another seed's faults may yet show a real bug on processes, so a withdrawal holds only for this trial.
     if (worlds.withdrawn) return worlds;
-    this.#checksByKind.set(kind, check);
+    if (check !== STOPPED) this.#checksByKind.set(kind, check);
     return isRoutine ? undefined : worlds;
   }
 }

@@ -39,7 +39,7 @@ export type CrossCheck =
     };
 
 export const FURTHER_SEEDS = 5;
-const STOPPED: CrossCheck = { real: null, why: 'the comparison was stopped' };
+export const STOPPED: CrossCheck = { real: null, why: 'the comparison was stopped' };
 
 export async function crossCheck(
   spec: CompleteSpec,
@@ -56,8 +56,8 @@ export async function crossCheck(
     if (error instanceof InputError) return { real: null, why: error.message };
     throw error;
   }
-  if (plan.furtherSeeds === 'first' && !(await failsInFurtherSeeds(spec, plan, run)))
-    return { real: null, why: 'they were not tried' };
+  const isWorthTrying = plan.furtherSeeds !== 'first' || (await failsInFurtherSeeds(spec, plan, run));
+  if (!isWorthTrying) return isWorthTrying === null ? STOPPED : { real: null, why: 'they were not tried' };
   const real = await run(realSpec);
   if (real === null) return STOPPED;
   // A trial with other data than the simulated one says nothing about the simulator.

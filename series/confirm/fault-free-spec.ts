@@ -28,5 +28,9 @@ export function buildAuxiliarySpec(spec: CompleteSpec, changes: Partial<Complete
   return parseSpec({ ...spec, options, simulation: undefined, ...changes });
 }
 
+/** For a spec that was derived from `original` by the functions above. */
+export const lacksOnlyFaults = (spec: CompleteSpec, original: CompleteSpec): boolean =>
+  isFaultFree(spec) && spec.world === original.world && spec.seed === original.seed && spec.timeMs === original.timeMs;
+
 export const isFaultFree = (spec: CompleteSpec): boolean =>
   spec.schedule.length === 0 && !spec.simulation && countFinalFaults(spec) === 0;

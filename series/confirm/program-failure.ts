@@ -13,7 +13,7 @@ import type { Purpose, TrialSummary } from '../summary.ts';
 import { followsSuspectCall } from './compare-worlds.ts';
 import { applyWorldComparison } from './revise.ts';
 
-type EarlierRun = Pick<TrialSummary, 'traceHash' | 'answersDigest' | 'worlds'>;
+type EarlierRun = Pick<TrialSummary, 'traceHash' | 'answersDigest' | 'worlds' | 'loadedFiles'>;
 
 export interface ConfirmOptions {
   readonly purpose: Purpose;

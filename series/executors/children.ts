@@ -33,8 +33,8 @@ export interface ChildRunOptions extends StoredRunSettings {
   /** Only starts the system, to learn which methods its client has. */
   readonly onlyStart?: boolean;
   readonly signal?: AbortSignal | undefined;
-  /** Lets a stopped trial take as long for its verdict as it would in this process. */
-  readonly awaitsVerdict?: boolean;
+  /** How long a stopped trial may take for its verdict, before its process is killed. */
+  readonly graceMs?: number | undefined;
   readonly onEvent?: (event: TrialEvent) => void;
 }
 
@@ -42,7 +42,7 @@ type TrialChild = TaskProcess<ChildTask, TrialEvent, ChildResult>;
 
 /** A process is replaced now and then, in case a client library leaks. */
 const TRIALS_PER_PROCESS_MAX = 100;
-const REPORT_MS_MAX = 600_000;
+export const REPORT_MS_MAX = 600_000;
 
 export class TrialProcessPool {
   /** Each living process, and how many trials it has run. */
@@ -100,6 +100,8 @@ export class TrialProcessPool {
       origin,
       earlier,
       preflight,
+      images,
+      graceMs,
     } = options;
     this.#idle = this.#idle.filter(({ isAlive }) => isAlive);
     const isPrivate = needsPrivateNetwork(spec);
@@ -109,8 +111,16 @@ export class TrialProcessPool {
       warnsEarly,
       examines,
       preflight,
+      images,
       ...(origin && { origin }),
-      ...(earlier && { earlier: { traceHash: earlier.traceHash, answersDigest: earlier.answersDigest } }),
+      ...(earlier && {
+        earlier: {
+          traceHash: earlier.traceHash,
+          answersDigest: earlier.answersDigest,
+          // Testing the variables with the recording may take a second run, for which there is no time any more.
+          loadedFiles: stacksSignal?.aborted ? undefined : earlier.loadedFiles,
+        },
+      }),
     };
     const task = {
       spec,
@@ -121,13 +131,13 @@ export class TrialProcessPool {
       onlyStart,
       ...(isPrivate && { hosts: nodesOf(spec) }),
     };
-    const stop = (): void => child.stop(options.awaitsVerdict ? REPORT_MS_MAX : undefined);
+    const stop = (): void => child.stop(graceMs);
     // The child has yet to write the report, and must not be killed for that.
     const stopStacks = (): void => child.stop(REPORT_MS_MAX);
     let id: string | undefined;
     const ended = child.run(task, limitMs, (event) => {
       if ('began' in event) id = event.began;
-      if ('readsStacks' in event) {
+      if ('judged' in event) {
         stacksSignal?.addEventListener('abort', stopStacks);
         if (stacksSignal?.aborted) stopStacks();
       }

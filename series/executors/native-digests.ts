@@ -1,21 +1,32 @@
-/** Gives the crashes of a run in memory the identity that they would have in a stored trial. */
+/** Gives the crashes of simulated servers that printed no stack their identity, whether or not the run is stored. */
 
-import { type SimulatedTrial, simulateTrial } from '../../trial/simulate.ts';
+import type { Verdict } from '../../checker/verdict.ts';
+import { type SimulatedTrial, type SimulateOptions, simulateTrial } from '../../trial/simulate.ts';
 import type { CompleteSpec } from '../../trial/spec/schema.ts';
 import { trialTraits } from '../../trial/spec/traits.ts';
 import { identifyNativeCrashes, lacksStack } from '../stacks/identify-crashes.ts';
 import { buildReplayInput, limitReplay } from '../stacks/replay.ts';
 
-/** Only a run with details notes where its processes ended. So the trial runs once more. */
+interface DigestOptions extends Pick<SimulateOptions, 'signal' | 'images'> {
+  /** When the run began. */
+  readonly startedAt: number;
+}
+
+/**
+ * Only a run with details notes where its processes ended, and only a replay from the same start can stop there. So the
+ * trial runs once more if it had no details, or if both can go on from an image.
+ */
 export async function addNativeDigests(
   spec: CompleteSpec,
   run: SimulatedTrial,
-  signal?: AbortSignal,
-): Promise<SimulatedTrial> {
-  if (!trialTraits(spec).simulatesServers || !run.verdict.anomalies.some(lacksStack)) return run;
-  const startedAt = performance.now();
-  const detailed = await simulateTrial(spec, { signal, inherited: run.inherited });
-  const input = buildReplayInput(spec, { ...detailed, traceHash: run.traceHash });
-  if (input === undefined) return run;
-  return { ...run, verdict: await identifyNativeCrashes(run.verdict, input, limitReplay(startedAt, signal)) };
+  { signal, images, startedAt }: DigestOptions,
+): Promise<Verdict> {
+  const { verdict, traceHash, inherited, nativeCode } = run;
+  if (!trialTraits(spec).simulatesServers || !verdict.anomalies.some(lacksStack)) return verdict;
+  // The images are those of this process's environment, which also gives the trace unless the spec has its own.
+  const canResume = images !== undefined && (inherited === undefined || spec.environment === undefined);
+  const start = canResume ? { images } : { inherited };
+  const detailed = nativeCode && !canResume ? run : await simulateTrial(spec, { signal, ...start });
+  const input = buildReplayInput(spec, { ...detailed, traceHash });
+  return input ? identifyNativeCrashes(verdict, { ...input, ...start }, limitReplay(startedAt, signal)) : verdict;
 }

@@ -7,8 +7,13 @@ import type { StoppedProcess } from '../../world/simulator/debug-stops.ts';
 import type { StacksTask } from '../stacks/replay.ts';
 
 serveTasks<StacksTask, StoppedProcess, string>(async (task, _signal, onStopped) => {
-  const { files, inherited, points } = task;
+  const { files, inherited, images, points } = task;
   const spec = { ...task.spec, definitions: await loadDefinitions(files) };
-  const options = { debug: { gdb: { points, onStopped } }, ...(inherited && { inherited }) };
-  return (await simulateTrial(spec, options)).traceHash;
+  const { traceHash, resumedAt } = await simulateTrial(spec, {
+    debug: { gdb: { points, onStopped } },
+    inherited,
+    images,
+  });
+  // Points are counted from where a run begins.
+  return resumedAt === task.resumedAt ? traceHash : '';
 }, 0);

@@ -8,6 +8,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { openResultsDatabase, type ResultsDatabase } from '../../history/store/results-database.ts';
 import { digestAnswers } from '../../trial/determinism.ts';
+import type { ImageCache } from '../../trial/images/cache.ts';
 import type { RunOptions } from '../../trial/run.ts';
 import type { CompleteSpec } from '../../trial/spec/schema.ts';
 import { writeReport } from '../../trial/trial-report.ts';
@@ -16,13 +17,13 @@ import { endAsBroken, watchUserCode } from '../fatal-end.ts';
 import { listAllFingerprints } from '../identity/examine.ts';
 import { buildRunData } from '../run-data.ts';
 import { addStacks } from '../stacks/add-stacks.ts';
-import { identifyNativeCrashes } from '../stacks/identify-crashes.ts';
 import { buildReplayInput, limitReplay } from '../stacks/replay.ts';
 import { type RecordedTrial, summarizeTrial, type TrialEvent } from '../summary.ts';
+import { addNativeDigests } from './native-digests.ts';
 import { type ReproducibleRunOptions, runReproducibly } from './reproducible-run.ts';
 
 export interface StoredRunSettings
-  extends Pick<ReproducibleRunOptions, 'origin' | 'earlier' | 'storesOnlyFailure' | 'preflight'> {
+  extends Pick<ReproducibleRunOptions, 'origin' | 'earlier' | 'storesOnlyFailure' | 'preflight' | 'stacksSignal'> {
   /** False for a trial whose report nobody will read. */
   readonly report?: boolean;
   readonly failFast?: boolean | undefined;
@@ -30,8 +31,8 @@ export interface StoredRunSettings
   readonly examines?: boolean | undefined;
   /** Checks the history while it grows, to report a violation before the trial ends. */
   readonly warnsEarly?: boolean | undefined;
-  /** Gives up on a violation's native stacks, but lets the trial itself finish. */
-  readonly stacksSignal?: AbortSignal | undefined;
+  /** The trial itself runs from its start, because its report shows the calls before each crash. */
+  readonly images?: ImageCache | undefined;
 }
 
 export async function runStored(
@@ -39,7 +40,7 @@ export async function runStored(
   {
     warnsEarly,
     examines,
-    stacksSignal,
+    images,
     failFast = false,
     report = true,
     ...settings
@@ -50,16 +51,9 @@ export async function runStored(
   let reruns = 0;
   let environmentReruns = 0;
   const startedAt = performance.now();
+  const { signal, stacksSignal } = settings;
   const watch = watchUserCode(spec, (reason) => emit({ fatal: endAsBroken(settings.store, id, reason, spec) }));
-  const {
-    verdict: judged,
-    durationNs,
-    traceHash,
-    marks,
-    methods,
-    simulated,
-    ...stored
-  } = await runReproducibly(spec, {
+  const { verdict, durationNs, traceHash, marks, methods, simulated, ...stored } = await runReproducibly(spec, {
     ...settings,
     // An expected failure must not end the trial, and only the final reads tell a loss from a stale read.
     failFast: failFast && !examines,
@@ -68,22 +62,19 @@ export async function runStored(
       emit({ began });
     },
     onRepeated: () => reruns++,
+    identifyCrashes:
+      report || examines ? (run) => addNativeDigests(spec, run, { signal, images, startedAt }) : undefined,
+    onJudged: () => emit({ judged: true }),
     onEnvironmentRerun: () => emit({ environmentRerun: ++environmentReruns }),
     onStopped: watch.allowLoops,
     onProgress: (progress) => emit({ progress }),
     onPreflightError: (preflightError) => emit({ preflightError }),
     ...(warnsEarly && { onViolation: (violation) => emit({ violation }) }),
   }).finally(watch.stop);
-  const replayInput = simulated && judged.outcome === 'violation' ? buildReplayInput(spec, simulated) : undefined;
-  let verdict = judged;
-  if (replayInput !== undefined && (report || examines)) {
-    // `stacksSignal` does not end this replay, or a crash's id would depend on the time that is left.
-    verdict = await identifyNativeCrashes(judged, replayInput, limitReplay(startedAt, settings.signal));
-    if (verdict !== judged) settings.store.saveVerdict(stored.id, verdict.outcome, verdict);
-    // From this event on, `stacksSignal` stops a child process, so it must follow the replay above.
+  const replayInput = simulated && verdict.outcome === 'violation' ? buildReplayInput(spec, simulated) : undefined;
+  if (replayInput !== undefined && report) {
     emit({ readsStacks: true });
-    if (report)
-      await addStacks(settings.store, stored.id, replayInput, limitReplay(startedAt, settings.signal, stacksSignal));
+    await addStacks(settings.store, stored.id, replayInput, limitReplay(startedAt, signal, stacksSignal));
   }
   const written = report ? writeReport(settings.store, stored.id) : { reportPath: null, reportError: null };
   const faults = settings.store.readFaults(stored.id);

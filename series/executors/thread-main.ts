@@ -16,18 +16,21 @@ export interface ThreadTask extends SummaryExtras, Pick<SimulateOptions, 'prefli
   readonly spec: string;
   readonly files: readonly UserFileRecord[];
   readonly images?: ImageCache | undefined;
+  /** Shared with the pool, which may end the thread at any moment. Becomes 1 at a violation. */
+  readonly hasFailed?: Uint8Array | undefined;
 }
 
 /** The systems and workloads loaded from each set of user files. */
 const definitionsCache = new Map<string, Promise<Definitions>>();
 
-export async function simulate({ spec: text, files, ...extras }: ThreadTask): Promise<TrialSummary> {
+export async function simulate({ spec: text, files, hasFailed, ...extras }: ThreadTask): Promise<TrialSummary> {
   const key = JSON.stringify(files);
   const definitions = definitionsCache.get(key) ?? loadDefinitions(files);
   definitionsCache.set(key, definitions);
   const spec: CompleteSpec = { ...JSON.parse(text), definitions: await definitions };
   return simulateUnrecorded(spec, {
     ...extras,
+    onFailure: () => hasFailed?.fill(1),
     onPreflightError: (preflightError) => parentPort?.postMessage({ preflightError }),
   });
 }

@@ -8,10 +8,11 @@ import { ignoreLateReplies } from '../../checker/porcupine-ts/src/late-replies.t
 import { because, reasonFor } from '../../history/reasons/reason.ts';
 import { compiledPath } from '../../runtime/compiled.ts';
 import { replaceEndedThread } from '../../runtime/process/thread-pool.ts';
-import { openImageCache } from '../../trial/images/cache.ts';
+import { type ImageCache, openImageCache } from '../../trial/images/cache.ts';
 import { usesImages } from '../../trial/images/moments.ts';
 import { filesOf } from '../../trial/spec/definitions.ts';
 import type { CompleteSpec } from '../../trial/spec/schema.ts';
+import { trialTraits } from '../../trial/spec/traits.ts';
 import { summarizeWithoutVerdict, type TrialSummary } from '../summary.ts';
 import type { ThreadTask } from './thread-main.ts';
 import type { SummaryExtras } from './unrecorded-run.ts';
@@ -39,7 +40,7 @@ export class TrialThreadPool {
     this.count = count;
   }
 
-  /** A trial whose thread crashes or hangs is broken. Resolves to null if it was stopped. */
+  /** A trial whose thread crashes or hangs is broken. Resolves to null if it was stopped without a failure. */
   async run(
     spec: CompleteSpec,
     limitMs: number,
@@ -65,7 +66,16 @@ export class TrialThreadPool {
         .on('error', ignoreLateReplies)
         .on('message', (message) => message?.preflightError && this.#onPreflightError(message.preflightError)),
     );
-    const task: ThreadTask = { spec: JSON.stringify(spec), files: filesOf(spec), withExecution, examines, preflight };
+    const mayReadStack = examines && trialTraits(spec).simulatesServers;
+    const hasFailed = mayReadStack ? new Uint8Array(new SharedArrayBuffer(1)) : undefined;
+    const task: ThreadTask = {
+      spec: JSON.stringify(spec),
+      files: filesOf(spec),
+      withExecution,
+      examines,
+      preflight,
+      hasFailed,
+    };
     if (usesImages(spec)) this.#images ??= openImageCache();
     const termination = new AbortController();
     const timers = [setTimeout(() => termination.abort(), Math.min(limitMs, TIMER_MAX_MS))];
@@ -74,13 +84,12 @@ export class TrialThreadPool {
     this.#underWay.push(onTaken);
     if (this.#underWay.length <= this.count) onTaken();
     try {
-      const [pool, images] = await Promise.all([this.#pool, this.#images]);
-      return signal?.aborted
-        ? null
-        : await pool.run({ ...task, images: images?.cache }, { signal: termination.signal });
+      const [pool, images] = await Promise.all([this.#pool, this.findImages(spec)]);
+      return signal?.aborted ? null : await pool.run({ ...task, images }, { signal: termination.signal });
     } catch (error) {
       this.#pool.then(replaceEndedThread, () => {});
-      if (signal?.aborted) return null;
+      if (signal?.aborted)
+        return hasFailed?.[0] ? summarizeWithoutVerdict(spec, 'unknown', because('failure-unidentified')) : null;
       const hung = because('item-hung', { why: `its time of ${Math.round(limitMs / 1000)} s was over` });
       return summarizeWithoutVerdict(spec, 'broken', termination.signal.aborted ? hung : reasonFor(error));
     } finally {
@@ -90,6 +99,11 @@ export class TrialThreadPool {
       signal?.removeEventListener('abort', stop);
       for (const timer of timers) clearTimeout(timer);
     }
+  }
+
+  /** The cache of the threads' images, if it may have one for this trial. */
+  async findImages(spec: CompleteSpec): Promise<ImageCache | undefined> {
+    return this.#images && usesImages(spec) ? (await this.#images)?.cache : undefined;
   }
 
   async close(): Promise<void> {

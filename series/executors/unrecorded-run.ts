@@ -6,6 +6,7 @@
 import { digestAnswers } from '../../trial/determinism.ts';
 import type { SimulateOptions } from '../../trial/simulate.ts';
 import type { CompleteSpec } from '../../trial/spec/schema.ts';
+import { trialTraits } from '../../trial/spec/traits.ts';
 import { listAllFingerprints } from '../identity/examine.ts';
 import { freezeFinalFaults, freezeRun, shrinksToScript } from '../observed/freeze.ts';
 import { buildRunData } from '../run-data.ts';
@@ -22,18 +23,20 @@ export interface SummaryExtras {
   readonly examines?: boolean | undefined;
 }
 
+interface UnrecordedRunOptions
+  extends Pick<SimulateOptions, 'signal' | 'onPreflightError' | 'images' | 'preflight'>,
+    SummaryExtras {
+  /** Called at a violation, before the further runs that identify its crashes. */
+  readonly onFailure?: () => void;
+}
+
 export async function simulateUnrecorded(
   spec: CompleteSpec,
-  {
-    withExecution = false,
-    examines,
-    signal,
-    onPreflightError,
-    images,
-    preflight,
-  }: Pick<SimulateOptions, 'signal' | 'onPreflightError' | 'images' | 'preflight'> & SummaryExtras,
+  { withExecution = false, examines, signal, onPreflightError, images, preflight, onFailure }: UnrecordedRunOptions,
 ): Promise<TrialSummary> {
-  const options = { details: false, listsFiles: withExecution, signal, images, onPreflightError, preflight };
+  const startedAt = performance.now();
+  const listsFiles = withExecution || trialTraits(spec).simulatesServers;
+  const options = { details: false, listsFiles, signal, images, onPreflightError, preflight };
   const {
     run,
     found,
@@ -41,7 +44,9 @@ export async function simulateUnrecorded(
   } = spec.onlyPreflight
     ? await simulatePreflight(spec, options)
     : { run: await simulateInMatchingEnvironment(spec, options) };
-  const simulated = examines ? await addNativeDigests(spec, run, signal) : run;
+  if (run.verdict.outcome === 'violation') onFailure?.();
+  const verdict = examines ? await addNativeDigests(spec, run, { signal, images, startedAt }) : run.verdict;
+  const simulated = { ...run, verdict };
   // `drive` is the result of running the clients and the nemesis, and `performed` lists the operations that ran.
   const {
     performed = [],
@@ -52,10 +57,13 @@ export async function simulateUnrecorded(
     writes,
   } = simulated.drive ?? {};
   const shownAfterNs = (simulated.verdict.anomalies[0]?.at ?? Number.MAX_SAFE_INTEGER) - clientsBeganAt;
-  const { verdict, recording, loadedFiles, inherited } = simulated;
+  const { recording, loadedFiles, inherited } = simulated;
   return {
     ...summarizeTrial(spec, simulated),
-    ...(verdict.outcome === 'violation' && { answersDigest: digestAnswers(recording.operations) }),
+    ...(verdict.outcome === 'violation' && {
+      answersDigest: digestAnswers(recording.operations),
+      ...(loadedFiles && { loadedFiles }),
+    }),
     ...(reruns > 0 && { reruns }),
     ...(crashSites && { crashSites }),
     ...(changes && { changes, writes }),

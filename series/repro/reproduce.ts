@@ -22,6 +22,7 @@ import { copyMissingStacks } from '../stacks/copy-stacks.ts';
 import type { TrialSummary } from '../summary.ts';
 import type { Tally } from '../tally.ts';
 import { countRuns, type FailureRate, planTries } from './certainty.ts';
+import { copyCompletedEnvironment } from './copy-environment.ts';
 import {
   type EnvironmentDifference,
   findEnvironmentDifferences,
@@ -114,7 +115,10 @@ export async function reproduceTrial(
   // In-process nodes may share state between trials, and that can look like a violation. Separate programs cannot.
   const violationStands = worstOutcome === 'violation' && mismatch?.isNondeterminism && trialTraits(spec).isTraced;
   const rerunId = recorded.trials[0]?.stored?.id;
-  if (sameTrace && rerunId !== undefined) copyMissingStacks(database, trial.id, rerunId);
+  if (sameTrace && rerunId !== undefined) {
+    copyCompletedEnvironment(database, trial.id, rerunId);
+    copyMissingStacks(database, trial.id, rerunId);
+  }
   return {
     recurrence,
     recorded,

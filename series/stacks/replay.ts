@@ -7,6 +7,7 @@ import type { CallFrame, NativeStacks } from '../../history/io-events.ts';
 import { abortAfter } from '../../runtime/abort-after.ts';
 import { TaskProcess } from '../../runtime/process/task-process.ts';
 import { findProgram } from '../../systems/installed-server.ts';
+import type { ImageCache } from '../../trial/images/cache.ts';
 import { projectRoot } from '../../trial/project/root.ts';
 import type { SimulatedTrial } from '../../trial/simulated.ts';
 import { filesOf, type UserFileRecord } from '../../trial/spec/definitions.ts';
@@ -16,18 +17,19 @@ import type { NativeCode } from '../../world/simulator/servers/io/native-code.ts
 import { StackReader } from './stack-reader.ts';
 
 /** What it takes to replay a violation of simulated servers for its stacks. */
-export interface ReplayInput extends Pick<SimulatedTrial, 'traceHash' | 'inherited'> {
+export interface ReplayInput extends Pick<SimulatedTrial, 'traceHash' | 'inherited' | 'resumedAt'> {
   readonly spec: CompleteSpec;
   readonly nativeCode: NativeCode;
+  readonly images?: ImageCache | undefined;
 }
 
 /** Undefined unless the run has noted its native code, as simulated servers do in a run with details. */
 export const buildReplayInput = (
   spec: CompleteSpec,
-  { nativeCode, inherited, traceHash }: SimulatedTrial,
-): ReplayInput | undefined => nativeCode && { spec, inherited, traceHash, nativeCode };
+  { nativeCode, inherited, traceHash, resumedAt }: SimulatedTrial,
+): ReplayInput | undefined => nativeCode && { spec, inherited, traceHash, resumedAt, nativeCode };
 
-export interface StacksTask extends Pick<ReplayInput, 'spec' | 'inherited'> {
+export interface StacksTask extends Pick<ReplayInput, 'spec' | 'inherited' | 'images' | 'resumedAt'> {
   readonly files: readonly UserFileRecord[];
   readonly points: readonly StopPoint[];
 }
@@ -46,7 +48,7 @@ export const limitReplay = (startedAt: number, ...signals: (AbortSignal | undefi
 const failWith = (problem: NonNullable<NativeStacks['problem']>): ReplayedStacks => ({ stacks: new Map(), problem });
 
 export async function replayForStacks(
-  { spec, inherited, traceHash }: ReplayInput,
+  { traceHash, nativeCode: _, ...task }: ReplayInput,
   points: readonly StopPoint[],
   signal: AbortSignal,
 ): Promise<ReplayedStacks> {
@@ -62,7 +64,7 @@ export async function replayForStacks(
   signal.addEventListener('abort', kill);
   let hasGdbFailed = false;
   try {
-    const end = await child.run({ spec, files: filesOf(spec), inherited, points }, Infinity, (stopped) => {
+    const end = await child.run({ ...task, files: filesOf(task.spec), points }, Infinity, (stopped) => {
       reader.read(stopped).catch(() => {
         hasGdbFailed = true;
         kill();

@@ -8,7 +8,8 @@
  * 2. Search for a small sufficient subset, with one rerun for each test.
  * 3. Decide what to store for each variable: its value, a placeholder, or only its name ("withheld").
  *
- * The search may run out of time. `isConfirmed` is true only if a rerun with the subset did give the same trace.
+ * The search may run out of time. `isConfirmed` is true only if a rerun with the subset did give the same trace. Until
+ * then, a failure may depend on any other variable too, so these are listed as `untested`.
  */
 
 import { type EnvVariables, VARIABLE_NAME } from '../../world/environment.ts';
@@ -52,6 +53,25 @@ const STARTUP_VARIABLE =
 /** The results of earlier searches, which are tried first: one command often stores several trials of a program. */
 const neededBefore = new Set<string>();
 
+/** The variables that the spec leaves to this process, and those of them that no rerun may drop. */
+function listInherited(spec: CompleteSpec, sources: readonly Buffer[]) {
+  const fromSpec = getSpecVariables(spec);
+  const { withheld } = getRecordedVariables(spec);
+  const inherited = filterVariables(getInheritedVariables(spec), (name) => !Object.hasOwn(fromSpec, name));
+  const alwaysKept = filterVariables(
+    inherited,
+    (name, value) => isRuntimeSetting(name, value) || withheld.includes(name) || isRiskyToUnset(name, value, sources),
+  );
+  return { inherited, alwaysKept };
+}
+
+/** What the first rerun of a failure inherits. If that gives the same trace, it is usually the only one. */
+export function buildMinimalEnv(spec: CompleteSpec, sources: readonly Buffer[]): EnvVariables {
+  const { inherited, alwaysKept } = listInherited(spec, sources);
+  const dropped = filterVariables(inherited, (name) => !Object.hasOwn(alwaysKept, name));
+  return { ...buildPaddingEnv(encodePaddingSizes(dropped)), ...alwaysKept };
+}
+
 export async function minimizeEnvironment(
   spec: CompleteSpec,
   experiment: EnvironmentExperiment,
@@ -63,14 +83,8 @@ export async function minimizeEnvironment(
     if (!traces.has(id)) traces.set(id, await experiment.traceWith(variables));
     return traces.get(id) ?? null;
   };
-  const fromSpec = getSpecVariables(spec);
   const alreadyRecorded = getRecordedVariables(spec);
-  const inherited = filterVariables(getInheritedVariables(spec), (name) => !Object.hasOwn(fromSpec, name));
-  const alwaysKept = filterVariables(
-    inherited,
-    (name, value) =>
-      isRuntimeSetting(name, value) || alreadyRecorded.withheld.includes(name) || isRiskyToUnset(name, value, sources),
-  );
+  const { inherited, alwaysKept } = listInherited(spec, sources);
   const droppable = Object.keys(inherited).filter(
     (name) => VARIABLE_NAME.test(name) && !Object.hasOwn(alwaysKept, name),
   );
@@ -131,7 +145,10 @@ export async function minimizeEnvironment(
   const canHideNames =
     hasFailed && keptNames.length > 0 && (await reproducesWithoutNames({ ...kept, ...recordedValues }));
   const blanks = canHideNames ? encodePaddingSizes(selectDropped(kept)) : encodeDroppedSizes(kept);
-  return { variables, withheld, blanks, scenario: hashScenario(spec), trace, isConfirmed };
+  const isCutShort = hasFailed && [...traces.values()].includes(null);
+  const untested = isConfirmed ? [] : droppable.filter((name) => !Object.hasOwn(kept, name)).sort();
+  const environment = { variables, withheld, blanks, scenario: hashScenario(spec), trace, isConfirmed };
+  return isCutShort ? { ...environment, untested } : environment;
 }
 
 const isMentionedIn = (sources: readonly Buffer[], text: string): boolean =>

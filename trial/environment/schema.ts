@@ -23,6 +23,8 @@ export const environmentSchema = z.strictObject({
   trace: z.string().max(100),
   /** Whether a run with only this environment had the same trace. */
   isConfirmed: z.boolean(),
+  /** Set if the search for a failure's variables was cut short: the names of those that it has not ruled out. */
+  untested: z.array(name).max(10_000).optional(),
 });
 
 export type RecordedEnvironment = z.output<typeof environmentSchema>;

@@ -71,9 +71,12 @@ export const getSpecVariables = (spec: SpecEnvironment): EnvVariables => ({
   ...getExplicitVariables(spec),
 });
 
-/** The withheld variables that are not set on this machine, apart from installation paths. */
-export const findMissingVariables = (spec: SpecEnvironment): string[] =>
-  getRecordedVariables(spec).withheld.filter((name) => process.env[name] === undefined && !isInstallPathVariable(name));
+/** The withheld and untested variables that are not set on this machine, apart from installation paths. */
+export function findMissingVariables(spec: SpecEnvironment): string[] {
+  const given = { ...process.env, ...getExplicitVariables(spec) };
+  const names = [...getRecordedVariables(spec).withheld, ...(spec.environment?.untested ?? [])];
+  return names.filter((name) => given[name] === undefined && !isInstallPathVariable(name));
+}
 
 /** Identifies a trial's inputs. A recorded trace hash can only be expected of a spec with the same digest. */
 export function hashScenario({ seed, timeMs, nodes, clients, schedule, operations, date }: CompleteSpec): string {

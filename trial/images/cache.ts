@@ -9,6 +9,7 @@ import fs from 'node:fs';
 import path from 'node:path';
 import { deserialize, serialize } from 'node:v8';
 import type { SystemImage } from '../../systems/running-system.ts';
+import type { LoadedFile } from '../../world/simulator/programs/loaded-files.ts';
 import { Tracer } from '../../world/simulator/programs/tracer.ts';
 import { copyContents, haveSameContents, type ImageFile } from '../../world/simulator/servers/images/files.ts';
 import type { JournalEntry } from './journal.ts';
@@ -18,6 +19,11 @@ export interface ImageCache {
   readonly folder: string;
   /** Beyond this, the images that were used longest ago are removed. */
   readonly bytesMax: number;
+}
+
+export interface CachedImage extends SystemImage {
+  /** What the programs had loaded before it, if the run listed that. */
+  readonly loadedFiles?: readonly LoadedFile[] | undefined;
 }
 
 export const IMAGE_BYTES_MAX = 2 ** 30;
@@ -31,7 +37,7 @@ const SECTOR_BYTES = 512;
 
 interface StoredState {
   /** Each file's `source` is a name in the image's folder. */
-  readonly image: SystemImage;
+  readonly image: CachedImage;
   readonly journalParts: number;
   /** A store would be blamed for a damaged file, and a hash of each would cost too much. */
   readonly stamps: string;
@@ -63,7 +69,7 @@ export class TrialImages {
   }
 
   /** Reads the first of these images that is whole. The others count as used too, because later branches need them. */
-  readLatest(keys: readonly string[]): { key: string; image: SystemImage; journal: JournalEntry[] } | undefined {
+  readLatest(keys: readonly string[]): { key: string; image: CachedImage; journal: JournalEntry[] } | undefined {
     const now = new Date();
     for (const key of keys.filter((candidate) => attempt(() => fs.utimesSync(this.#folderOf(candidate), now, now)))) {
       try {
@@ -77,7 +83,7 @@ export class TrialImages {
   }
 
   /** Throws if the image is damaged. */
-  #read(folder: string): { image: SystemImage; journal: JournalEntry[] } {
+  #read(folder: string): { image: CachedImage; journal: JournalEntry[] } {
     const read = (name: string) => deserialize(fs.readFileSync(path.join(folder, name)));
     const { image, journalParts, stamps }: StoredState = read(STATE);
     if (stamps !== stampFiles(folder)) throw new Error('a file of the image has changed');
@@ -93,7 +99,7 @@ export class TrialImages {
     return attempt(() => fs.writeFileSync(path.join(this.#cache.folder, `claim-${name}`), '', { flag: 'wx' }));
   }
 
-  write(key: string, saveImage: () => SystemImage, journal: readonly JournalEntry[]): void {
+  write(key: string, saveImage: () => CachedImage, journal: readonly JournalEntry[]): void {
     const folder = this.#folderOf(key);
     if (fs.existsSync(folder)) return;
     let draft: string | undefined;
@@ -120,7 +126,7 @@ export class TrialImages {
     return part + 1;
   }
 
-  #writeState(draft: string, image: SystemImage, journalParts: number): ImageFile[] {
+  #writeState(draft: string, image: CachedImage, journalParts: number): ImageFile[] {
     const files = mapSources(image.world.files, (file, index) => {
       const copy = path.join(draft, String(index));
       const earlier = this.#copies.get(file.path);

@@ -5,6 +5,7 @@ import { compactsLogs, crashesNodes } from '../../nemesis/lookup.ts';
 import { crashesClients, findEarlyPoint } from '../../nemesis/scheduling/moments.ts';
 import { isRoundStep } from '../../nemesis/scheduling/schedule.ts';
 import type { Moment } from '../../world/world.ts';
+import { getInheritedVariables, getSpecVariables } from '../environment/spec-variables.ts';
 import { filesOf } from '../spec/definitions.ts';
 import type { CompleteSpec } from '../spec/schema.ts';
 import { trialTraits } from '../spec/traits.ts';
@@ -52,8 +53,11 @@ export function hashKindOfMoment(spec: CompleteSpec, { before, change }: Moment)
   return hashSettings(spec, [writes, change?.node, change?.site, change?.count]);
 }
 
+/** A stored spec has a recorded environment. It shares the images of its seed, unless that changes a variable. */
 function hashSettings(spec: CompleteSpec, details: unknown): string {
-  const settings = { ...spec, schedule: undefined, faults: undefined, definitions: filesOf(spec) };
+  const { schedule: _, faults: __, original: ___, environment: ____, ...others } = spec;
+  const variables = Object.entries({ ...getInheritedVariables(spec), ...getSpecVariables(spec) }).sort();
+  const settings = { ...others, definitions: filesOf(spec), variables };
   return createHash('sha256')
     .update(JSON.stringify([settings, details]))
     .digest('hex')

@@ -31,6 +31,7 @@ export async function startWithImages(
   startFrom: StartFromImage,
   trialObserver: SystemObserver,
   cache: ImageCache | undefined,
+  leavesImages: boolean,
 ): Promise<SystemRun> {
   const stored = cache && new TrialImages(cache);
   const found = stored?.readLatest(listResumableMoments(spec).map((moment) => hashMoment(spec, moment)));
@@ -42,7 +43,11 @@ export async function startWithImages(
   });
   let crash: Crash | undefined;
   let onChange: ((change: DistinctChange) => void) | undefined;
-  const earlierFiles: LoadedFile[] = [];
+  let earlierFiles = found?.image.loadedFiles ?? [];
+  const listLoadedFiles = () => mergeFiles(earlierFiles, present.simulated.loadedFiles?.());
+  const writable = leavesImages ? stored : undefined;
+  const writeImage = (key: string): void =>
+    writable?.write(key, () => ({ ...present.imaging.saveImage(), loadedFiles: listLoadedFiles() }), journal.entries);
 
   const images: Images = {
     watchChanges(listener) {
@@ -50,8 +55,7 @@ export async function startWithImages(
       if (!journal.isReplaying) present.imaging.watchChanges(onChange);
     },
     offer(moment) {
-      if (!journal.isReplaying && stored?.claim(hashKindOfMoment(spec, moment)))
-        stored.write(hashMoment(spec, moment), () => present.imaging.saveImage(), journal.entries);
+      if (!journal.isReplaying && writable?.claim(hashKindOfMoment(spec, moment))) writeImage(hashMoment(spec, moment));
     },
     crashEverything(moment: Moment, isPowerCut, done) {
       if (moment.change === undefined) journal.call('settleDisks', () => present.imaging.settleDisks());
@@ -75,8 +79,8 @@ export async function startWithImages(
 
   async function replaceSystem({ key, isPowerCut }: Crash): Promise<void> {
     const earlier = present;
-    stored?.write(key, () => earlier.imaging.saveImage(), journal.entries);
-    for (const file of earlier.simulated.loadedFiles?.() ?? []) earlierFiles.push(file);
+    writeImage(key);
+    earlierFiles = listLoadedFiles() ?? [];
     present = await start(await earlier.imaging.abandon(isPowerCut));
     await earlier.stop();
   }
@@ -106,7 +110,7 @@ export async function startWithImages(
   }
   const simulated: SimulatedRun = {
     ...forwardTo(() => present.simulated),
-    loadedFiles: () => mergeFiles(earlierFiles, present.simulated.loadedFiles?.()),
+    loadedFiles: listLoadedFiles,
     requireUsableImage() {
       if (journal.mismatch !== undefined) throw journal.mismatch;
     },
@@ -121,7 +125,7 @@ export async function startWithImages(
   };
 }
 
-/** Logs change nothing in a trial, and a run with a cache keeps none. */
+/** Logs change nothing in a trial, and a run that resumes lacks the earlier ones. */
 function wrapObserver(observer: SystemObserver, journal: Journal): SystemObserver {
   const { nodeEvent, termPolled = () => {}, failure, invariantBroken } = observer;
   const wrap = <Listener>(listener: Listener) => journal.wrapCallback(listener as Callback, true) as Listener;

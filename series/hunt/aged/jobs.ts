@@ -108,8 +108,8 @@ export class AgedJobs implements IterableIterator<SeedBatch> {
   }
 
   /**
-   * Storing a find and proving its cause take many reruns without images, and the hunt stands still for them. That
-   * could use up the budget before the store has aged, so they wait.
+   * Storing a find and proving its cause take many runs that no image fits, and the hunt stands still for them.
+   * That could use up the budget before the store has aged, so they wait.
    */
   postpone(followUp: FollowUp): FollowUp {
     const isPromising = (): boolean =>

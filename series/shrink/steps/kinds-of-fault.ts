@@ -36,6 +36,7 @@ export const hasFinalFaults = (failing: FailingRun): boolean =>
 
 export function proposeNoFaults(failing: FailingRun): CompleteSpec[] {
   const { spec } = failing;
+  if (failing.passesWithoutFaults) return [];
   if (spec.schedule.length === 0 && spec.simulation === null && !hasFinalFaults(failing)) return [];
   return [withSchedule({ ...withoutFinalFaults(spec), simulation: null }, [])];
 }

@@ -52,16 +52,28 @@ export interface FailingRun extends FrozenRun {
   readonly execution: ExecutionDetails | undefined;
   /** The crash sites that simulated servers came to. */
   readonly sites: readonly string[];
+  readonly passesWithoutFaults?: true | undefined;
 }
 
 /** A run that was not frozen is described by its plan. Its proof is the moment of the anomaly, or of the last heal. */
 export function describeFailingRun({ spec, trial }: FailingTrial): FailingRun {
-  const { frozen, execution, reached } = trial ?? {};
+  const { frozen, execution, reached, passesWithoutFaults } = trial ?? {};
   const shownNs = Math.min(spec.timeMs * MS, execution?.shownAfterNs ?? Math.max(0, ...spec.schedule.map(endOf)));
   const proof = frozen?.proofs[0] ?? { positions: [], keys: [], fromNs: shownNs, toNs: shownNs };
   const faults = spec.schedule.map((fault, index) => ({ fault, index, struckNs: fault.at }));
   const sites = [...(reached?.seen?.routine ?? []), ...(reached?.seen?.other ?? [])];
-  return { calls: [], faults, proofs: [proof], ...frozen, spec, form: formOf(spec), proof, execution, sites };
+  return {
+    calls: [],
+    faults,
+    proofs: [proof],
+    ...frozen,
+    spec,
+    form: formOf(spec),
+    proof,
+    execution,
+    sites,
+    passesWithoutFaults,
+  };
 }
 
 /** Adds the kills after the final reads. `faults` has them only if the run was frozen. */

@@ -69,6 +69,13 @@ it('a violation is withdrawn only if it is no contradiction, every calm seed has
     { seed: 1, numRuns: 200 },
   ));
 
+it('a comparison that is stopped does not wait for an earlier one', async () => {
+  const comparison = new WorldComparison();
+  const failed = ended(spec, 'contradiction');
+  void comparison.compare(spec, failed, () => new Promise(() => {}));
+  expect(await comparison.compare(spec, failed, async () => null, AbortSignal.abort())).toBeUndefined();
+});
+
 it('a failure that needs faults and follows a refused call is tried on processes with them, and never passes', () =>
   fc.assert(
     fc.property(

@@ -116,7 +116,7 @@ it.skipIf(cannotReplay || lacks('cc'))(
         spec,
         { store, report: false, examines: true, signal: stop.signal },
         (event) => {
-          if ('readsStacks' in event) stop.abort();
+          if ('judged' in event) stop.abort();
         },
       );
       expect(fingerprintOfTrial(store, store.getTrial(stored.id))).toMatchObject({

@@ -114,6 +114,15 @@ it.each([
   expect(environment.withheld).toEqual(withheld);
 });
 
+it('after a search that was cut short, any variable that is unset keeps a rerun from passing', async () => {
+  exportVariables({ READ_BY_LIBRARY: 'abc' });
+  const experiment = { trace: 'same', hasFailed: true, sources: [], traceWith: async () => null };
+  const environment = await minimizeEnvironment(parseSpec({ seed: 1 }), experiment);
+  expect(findMissingVariables({ environment })).toEqual([]);
+  delete process.env.READ_BY_LIBRARY;
+  expect(findMissingVariables({ environment })).toEqual(['READ_BY_LIBRARY']);
+});
+
 it.each([
   ['LD_AUDIT', 'plain'],
   ['NODE_OPTIONS', '--require=x'],
