@@ -7,8 +7,7 @@ import { createCommandSource } from '../../series/failure/source.ts';
 import { slowPlanOf } from '../../series/hunt/hunt.ts';
 import type { HuntParts } from '../../series/hunt/worlds.ts';
 import { huntPartOf } from '../../series/hunt/worlds.ts';
-import type { KeptTrial } from '../../series/import-bundle.ts';
-import type { Find, StageName } from '../../series/investigation/investigate.ts';
+import type { Find } from '../../series/investigation/find.ts';
 import { investigate, OVERTIME_MS } from '../../series/investigation/investigate.ts';
 import type { KeeperOptions } from '../../series/investigation/keeper.ts';
 import { FindKeeper, listUndecidedCrashes } from '../../series/investigation/keeper.ts';
@@ -18,20 +17,8 @@ import type { TrialSummary } from '../../series/summary.ts';
 import { loadTrialData } from '../../trial/trial-report.ts';
 import { printStderr } from '../output/print.ts';
 import { createStatusLine } from '../output/progress.ts';
-import type { HuntResult } from './output.ts';
+import type { DescribedFind, HuntResult } from './output.ts';
 import type { HuntCommandContext } from './progress.ts';
-
-/** A find with its trial, and what the terminal says about that. */
-export interface KeptFind extends Find {
-  readonly run: TrialSummary;
-  readonly trial: KeptTrial;
-  /** The verdict in its long form. */
-  readonly sentence: string;
-  /** Its name and one sentence. The record may tell more than the summary of the seed, such as a source line. */
-  readonly shortSentence: string;
-  /** The same without the needed faults. */
-  readonly bareSentence: string;
-}
 
 const SHRINK_BUDGET_MS = { quick: 30_000, slow: 60_000 };
 /** `--bug all` gets less time per failure, because it has about fifty to shrink. */
@@ -94,7 +81,7 @@ export class CommandFinds {
     };
   }
 
-  #describe(find: Find): KeptFind[] {
+  #describe(find: Find): DescribedFind[] {
     const { run, trial } = find;
     if (run === undefined || trial === null) return [];
     const data = loadTrialData(this.#options.store, trial.id);
@@ -124,7 +111,7 @@ export class CommandFinds {
     return investigate(find, ['shrink'], { ...this.#options, shrinkMs: usualMs, endsAt: performance.now() + ms });
   }
 
-  #showActivity(stage: StageName, activity: string): void {
+  #showActivity(stage: string, activity: string): void {
     const run = this.#current as TrialSummary;
     if (stage === 'shrink') this.#line.show(() => `shrinking: ${activity}`);
     else {

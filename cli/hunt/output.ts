@@ -34,10 +34,10 @@ import {
   huntPartOf,
   NO_FAULT_MESSAGE,
 } from '../../series/hunt/worlds.ts';
+import type { KeptTrial } from '../../series/import-bundle.ts';
+import type { Find, ShrunkFind } from '../../series/investigation/find.ts';
 import type { FindGroup } from '../../series/investigation/groups.ts';
-import type { Find } from '../../series/investigation/investigate.ts';
 import { NOT_REPRODUCED_MESSAGE } from '../../series/investigation/stages/record.ts';
-import type { ShrunkFind } from '../../series/investigation/stages/shrink.ts';
 import { compareCountedFirst, formatTrialName, isCounted, publicNameOf, purposeOf } from '../../series/purposes.ts';
 import type { TrialSummary } from '../../series/summary.ts';
 import type { Effort } from '../../series/tally.ts';
@@ -51,7 +51,6 @@ import { describeReduction, describeSizeBriefly, linkToTrial, listShrunkSteps } 
 import { formatResult, labelRows, type Result, type Row } from '../output/result.ts';
 import { validityOf } from '../run/output.ts';
 import { explainHuntGaps, listPairRows, listScenarioRows, listVacuousCauses } from './coverage.ts';
-import type { KeptFind } from './finds.ts';
 
 export interface HuntFlags extends ProjectFlags, OutputFlags {
   readonly queue?: string;
@@ -70,6 +69,18 @@ export interface HuntFlags extends ProjectFlags, OutputFlags {
   readonly threads?: number;
 }
 
+/** A find with its trial, and what the terminal says about that. */
+export interface DescribedFind extends Find {
+  readonly run: TrialSummary;
+  readonly trial: KeptTrial;
+  /** The verdict in its long form. */
+  readonly sentence: string;
+  /** Its name and one sentence. The record may tell more than the summary of the seed, such as a source line. */
+  readonly shortSentence: string;
+  /** The same without the needed faults. */
+  readonly bareSentence: string;
+}
+
 export interface HuntResult extends HuntParts {
   /** A violation of a simulated node did not reproduce, so it may come from state that the trials share. */
   readonly isUnreproducible?: boolean;
@@ -84,7 +95,7 @@ export interface HuntResult extends HuntParts {
   readonly brokenOrUnknown: readonly TrialSummary[];
   readonly groups: readonly FindGroup[];
   /** The trials that were stored with a report. */
-  readonly kept: readonly KeptFind[];
+  readonly kept: readonly DescribedFind[];
   /** The failures that are in the list without a trial. */
   readonly unrecorded: readonly Find[];
   /** Null if the seeds are used up. */
@@ -253,7 +264,7 @@ function describeGroup(group: FindGroup, result: HuntResult, flags: HuntFlags): 
   return { ...described, notes: [count, needs, ...notes] };
 }
 
-function describeNeededFaults(stored: KeptFind | undefined): string {
+function describeNeededFaults(stored: DescribedFind | undefined): string {
   if (stored === undefined) return 'not known';
   const { run: find, blame, shrunk, experiment } = stored;
   if (blame !== undefined) return describeNeeds(blame);

@@ -3,7 +3,7 @@
 import { pluralize } from '../../runtime/text.ts';
 import { describeFailure } from '../../series/describe-failure.ts';
 import type { KeptTrial } from '../../series/import-bundle.ts';
-import type { ShrunkFind } from '../../series/investigation/stages/shrink.ts';
+import type { ShrunkFind } from '../../series/investigation/find.ts';
 import type { EarlyEnd } from '../../series/shrink/search.ts';
 import type { TrialSize } from '../../series/shrink/size.ts';
 import type { Tally } from '../../series/tally.ts';

@@ -10,7 +10,7 @@ import { appendTestedSystem, describeTrialSystem } from '../../reports/tested-sy
 import { formatDuration } from '../../reports/times.ts';
 import { pluralize } from '../../runtime/text.ts';
 import { describeShrunkTrial, describeStoredResult } from '../../series/describe-failure.ts';
-import type { ShrunkFind } from '../../series/investigation/stages/shrink.ts';
+import type { ShrunkFind } from '../../series/investigation/find.ts';
 import type { FailureRate } from '../../series/repro/certainty.ts';
 import type { ReplayResult } from '../../series/repro/replay-in-simulator.ts';
 import type { WorldResults } from '../../series/shrink/both-worlds.ts';

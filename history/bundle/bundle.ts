@@ -89,8 +89,8 @@ export function writeBundle(database: ResultsDatabase, id: string, file: string,
 
 /**
  * Imports a bundle's trial into a database and returns its id there. A trial that the database already holds only gets
- * the bundle's failure. `accept` may reject a trial by throwing. Throws StoreError if the file is not a bundle, is damaged, has an
- * incompatible version or has invalid contents.
+ * the bundle's failure. `accept` may reject a trial by throwing. Throws StoreError if the file is not a bundle,
+ * is damaged, has an incompatible version or has invalid contents.
  */
 export function readBundle(
   file: BundleSource,

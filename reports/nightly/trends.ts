@@ -120,7 +120,7 @@ export function findClosedFailures(run: NightlyRun, earlier: readonly NightlyRun
 const hasSymptom = ({ items }: NightlyRun, id: string): boolean =>
   items.some(({ fingerprint, symptoms = [] }) => [fingerprint, ...symptoms].some((symptom) => symptom?.id === id));
 
-/** Earlier failures that are gone. An incomplete run might still have found them, so it has only those that it closed. */
+/** Earlier failures that are gone. An incomplete run might still have found them, so it lists only those it closed. */
 export function findGoneFailures(
   run: NightlyRun,
   earlier: readonly NightlyRun[],

@@ -11,10 +11,16 @@ import { messageOf } from '../../reports/nightly/failure-text.ts';
 import { listMatchingIds } from '../identity/compare.ts';
 import type { TrialSummary } from '../summary.ts';
 import type { Failure, FailureSymptom } from './failure.ts';
-import type { ListedFailure } from './list.ts';
 import type { FailureSource } from './source.ts';
 
-type KnownFailure = Pick<ListedFailure, 'id' | 'fingerprint' | 'ids' | 'cause' | 'closed'>;
+/** What is needed of a failure in the list. */
+interface KnownFailure {
+  readonly id: string;
+  readonly fingerprint: Fingerprint;
+  readonly ids: readonly string[];
+  readonly cause?: string | undefined;
+  readonly closed?: object | undefined;
+}
 
 const isExcused = (symptom: Fingerprint, expected: ReadonlySet<string>): boolean =>
   expected.has(symptom.id) && mayExcuse(symptom.id, symptom);

@@ -30,7 +30,7 @@ export async function loadListedFailure(database: ResultsDatabase, listed: Liste
   return { ...loaded, spec: parseStoredSpec(loaded.trial) };
 }
 
-/** Reads the file that stands for the bundle of a failure without a trial. Null if it is another file, or is missing. */
+/** Reads the file that stands for the bundle of a failure without a trial. Null for any other file. */
 export function readFailureFile(file: string): (Failure & { readonly spec: Json }) | null {
   try {
     return failureSchema.extend({ spec: z.json() }).parse(JSON.parse(readTextFile(file)));

@@ -7,7 +7,7 @@ import { type CauseEvidence, restartsNodes } from '../identity/cause.ts';
 import { isAlike, isIdentical, isLoss } from '../identity/compare.ts';
 import type { Identity } from '../identity/identity.ts';
 import type { TrialSummary } from '../summary.ts';
-import type { Find } from './investigate.ts';
+import type { Find } from './find.ts';
 
 export interface Symptom {
   readonly identity: Identity;

@@ -24,9 +24,9 @@ import type { FollowUp } from '../series.ts';
 import type { Experiment } from '../shrink/blame/experiment.ts';
 import type { TrialSummary } from '../summary.ts';
 import type { Tally } from '../tally.ts';
+import type { Find, InvestigationOptions } from './find.ts';
 import type { FindGroup, Symptom } from './groups.ts';
 import { findGroup, isInSameCode, symptomOf } from './groups.ts';
-import type { Find, InvestigationOptions } from './investigate.ts';
 import { createFind, investigate, reportFind, retractFind } from './investigate.ts';
 import { canBeRecorded } from './stages/record.ts';
 

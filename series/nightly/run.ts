@@ -74,7 +74,7 @@ export async function executeNightlyRun(plan: NightlyPlan, options: NightlyRunOp
   const source = createNightlySource(options.paths.store, settings);
   const paths = { ...options.paths, date: plan.date };
   using database = openResultsDatabase(paths.store, 'write');
-  /** The items of each failed trial, by the id of the first. Those of replays are kept apart, because they come first. */
+  /** The items of each failed trial, by the id of the first. Those of replays come first, so they are kept apart. */
   const found = { replayed: new Map<string, NightlyItem[]>(), planned: new Map<string, NightlyItem[]>() };
   const budgetMs = Math.round(plan.budgetMs / (shard?.count ?? 1));
   const budget = new Budget(plan.items, budgetMs, options.planningMs);

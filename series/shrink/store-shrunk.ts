@@ -36,7 +36,7 @@ export const RUN_TOO_LONG = 'one run takes longer than the --budget allows';
 /** For servers, the rest of the budget is for storing the result and measuring its rate. */
 const SEARCH_SHARE = 0.85;
 
-/** Without a smaller trial, it has either the search that gained nothing, or a problem; or neither, if the spec passed. */
+/** Without a smaller trial, it has the search that gained nothing, or a problem. It has neither if the spec passed. */
 export interface SimulatedShrinking {
   readonly simulated: StoredShrink | null;
   readonly kept?: ShrinkResult;
@@ -44,8 +44,8 @@ export interface SimulatedShrinking {
 }
 
 /**
- * `originalId` is the stored trial that is shrunk, or null for a spec; the two reports link to each other. A result that
- * does not reproduce exactly is discarded.
+ * `originalId` is the stored trial that is shrunk, or null for a spec; the two reports link to each other. A result
+ * that does not reproduce exactly is discarded.
  */
 export async function shrinkAndStore(
   spec: CompleteSpec,

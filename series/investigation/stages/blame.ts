@@ -10,7 +10,7 @@ import { needsNativeStack } from '../../identity/compare.ts';
 import { findNeededFaults } from '../../shrink/blame/experiment.ts';
 import type { Reproduce } from '../../shrink/simulated-test.ts';
 import { chooseFailure, judgeRerun } from '../../shrink/simulated-test.ts';
-import type { Find, Stage } from '../investigate.ts';
+import type { Find, Stage } from '../find.ts';
 
 /** One stubborn failure must not take a whole hunt's time. */
 const EXPERIMENT_MAX_MS = 60_000;

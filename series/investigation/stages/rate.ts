@@ -6,7 +6,7 @@
 import { traitsOf } from '../../../world/traits.ts';
 import { readRecordedFailure } from '../../failure/stored.ts';
 import { completeStoredRate } from '../../repro/measure-rate.ts';
-import type { Stage } from '../investigate.ts';
+import type { Stage } from '../find.ts';
 
 export const rate: Stage = async (find, { store: database, runner, signal, endsAt, report }) => {
   const { trial } = find.shrunk ?? find;

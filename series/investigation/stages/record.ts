@@ -11,7 +11,7 @@ import { describeRerun } from '../../describe-failure.ts';
 import { NotRepeatable } from '../../hunt/worlds.ts';
 import { importTrialBundle } from '../../import-bundle.ts';
 import type { TrialEvent, TrialSummary } from '../../summary.ts';
-import type { Stage } from '../investigate.ts';
+import type { Stage } from '../find.ts';
 
 export const NOT_REPRODUCED_MESSAGE =
   'it did not reproduce exactly: the program reads something that the simulator does not control';

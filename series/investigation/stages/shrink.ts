@@ -4,25 +4,13 @@ import { parseStoredVerdict } from '../../../trial/stored.ts';
 import type { Oracle } from '../../../trial/verdict/oracle.ts';
 import { oracleOf } from '../../../trial/verdict/oracle.ts';
 import { traitsOf } from '../../../world/traits.ts';
-import type { ShrunkDescription } from '../../describe-failure.ts';
 import { describeShrunkTrial } from '../../describe-failure.ts';
-import type { KeptTrial } from '../../import-bundle.ts';
 import { whyNotSimulatable } from '../../repro/other-world.ts';
 import type { WorldResults } from '../../shrink/both-worlds.ts';
 import { shrinkInBothWorlds } from '../../shrink/both-worlds.ts';
-import type { SearchEnd } from '../../shrink/search.ts';
-import type { TrialSize } from '../../shrink/size.ts';
 import { shrinkAndStore } from '../../shrink/store-shrunk.ts';
 import { runsSlowly } from '../../slow-trials.ts';
-import type { Stage } from '../investigate.ts';
-
-export interface ShrunkFind extends ShrunkDescription, SearchEnd {
-  readonly trial: KeptTrial;
-  readonly before: TrialSize;
-  readonly after: TrialSize;
-  /** On processes: the steps that reproduce the failure, and how often they do, one to a line. */
-  readonly scenario?: string;
-}
+import type { Stage } from '../find.ts';
 
 /** By the speed of its trials. */
 export const SHRINK_MS = { quick: 20_000, slow: 120_000 };
@@ -41,11 +29,12 @@ export const shrink: Stage = async (find, context) => {
   } else if (trial === null) return { isCutShort: true };
   else {
     const original = { ...database.getTrial(trial.id), definitions: spec.definitions };
-    const skipsSimulator = world === 'processes' || whyNotSimulatable(original) !== null;
+    const staysReal = world && traitsOf({ world }).hasRealTime;
+    const skipsSimulator = staysReal || whyNotSimulatable(original) !== null;
     shrinking = await shrinkInBothWorlds(original, {
       ...options,
       skipsSimulator,
-      skipsProcesses: world === 'simulator',
+      skipsProcesses: staysReal === false,
     });
   }
   const { simulated, processes, kept } = shrinking;

@@ -1,6 +1,6 @@
 /**
  * Runs one item of a nightly run's plan: a regression, a canary (a bug that must be caught), a matrix trial or the
- * hunt. It is called by the nightly run itself and by queue workers. Each further failure of an item is a further result.
+ * hunt. It is called by the nightly run itself and by queue workers. Each failure of an item is a result.
  */
 
 import { encodeGaps } from '../../../history/gaps/gap.ts';

@@ -3,7 +3,7 @@ import { packBundle, readBundle } from '../../../history/bundle/bundle.ts';
 import { stateOf } from '../../../series/failure/list.ts';
 import { readRecordedFailure, readTrialFailure } from '../../../series/failure/stored.ts';
 import { updateFailureList } from '../../../series/failure/update-list.ts';
-import type { InvestigationOptions } from '../../../series/investigation/investigate.ts';
+import type { InvestigationOptions } from '../../../series/investigation/find.ts';
 import { investigate, reportFind } from '../../../series/investigation/investigate.ts';
 import { resolveInput } from '../../../series/resolve-input.ts';
 import type { RunnerTrialOptions } from '../../../series/runner.ts';

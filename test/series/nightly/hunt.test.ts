@@ -22,9 +22,12 @@ function huntThrough(outcomes: (TrialOutcome | 'outage')[], change: Partial<Item
   const outageSeed = outcomes.indexOf('outage');
   return withScratchDatabase(async (store) => {
     const found = new Map<string, readonly ItemResult[]>();
-    const runner = scriptRunner((spec, { purpose }) =>
+    const runner = scriptRunner(async (spec, { purpose }) =>
       purpose === 'recording'
-        ? storeScriptedTrial(spec, spec.seed === outageSeed ? 'late' : 'wrong', { store })
+        ? {
+            ...(await storeScriptedTrial(spec, spec.seed === outageSeed ? 'late' : 'wrong', { store })),
+            symptoms: undefined,
+          }
         : buildSummary('pass'),
     );
     const hunters = (): SeedExecutor => ({

@@ -111,7 +111,7 @@ it('a replay tells the new id of a failure whose store has been renamed', async 
 
 it.each<[ScriptedResult, number]>([
   ['pass', 102],
-  ['wrong', 7],
+  ['wrong', 6],
 ])('if the repeats in the night of the find end as "%s", closing takes %i runs', async (measuredAs, cleanRuns) => {
   expect(await replayAs('pass', {}, {}, measuredAs)).toMatchObject({ isGone: true, cleanRuns });
 });

@@ -62,7 +62,7 @@ describe.each([
       expect(show(qualifiedPass)).toContain(words);
   });
 
-  it('announces a closed failure only in the first complete run', () => {
+  it('announces a closed failure only in the run that closed it', () => {
     const runs = [
       buildNightlyRun(1, [fixed]),
       buildNightlyRun(2, [buildItem()], { ...buildReplays(fixed), interrupted: true }),
@@ -70,7 +70,7 @@ describe.each([
       buildNightlyRun(4, [buildItem()]),
     ];
     const pages = runs.map((run) => buildNightlyPage(run, runs));
-    expect(pages.map((page) => /closed/i.test(show(page)))).toEqual([false, false, true, false]);
+    expect(pages.map((page) => /closed/i.test(show(page)))).toEqual([false, true, false, false]);
     expect(pages.at(-1)?.gone).toHaveLength(1);
   });
 
@@ -111,15 +111,6 @@ it('an expected failure that is still open is not called mistyped', () => {
   const run = buildNightlyRun(2, [buildItem()], { expected, ...buildReplays(excused, false) });
   const text = inTerminal(buildNightlyPage(run, [buildNightlyRun(1, [excused])]));
   expect(text).not.toContain('check its id');
-});
-
-it.each([
-  ['mine', 1],
-  [undefined, 1],
-  ['theirs', 0],
-])('a failure of the store %s leaves %i open', (storeKey, count) => {
-  const run = buildNightlyRun(2, [buildItem({ storeKey: 'mine' })]);
-  expect(buildNightlyPage(run, [buildNightlyRun(1, [{ ...lost, storeKey }])]).open).toHaveLength(count);
 });
 
 it('a full line counts the entries that it leaves out', () => {

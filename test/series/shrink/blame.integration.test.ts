@@ -6,7 +6,7 @@ import { crashPointOf } from '../../../nemesis/crash-point.ts';
 import type { ScheduledFault } from '../../../nemesis/scheduling/schedule.ts';
 import { chance, draws } from '../../../runtime/draw.ts';
 import { parseIdentity } from '../../../series/identity/text.ts';
-import type { StageContext } from '../../../series/investigation/investigate.ts';
+import type { StageContext } from '../../../series/investigation/find.ts';
 import { createFind } from '../../../series/investigation/investigate.ts';
 import { blame } from '../../../series/investigation/stages/blame.ts';
 import { createTryRun } from '../../../series/shrink/try-run.ts';
