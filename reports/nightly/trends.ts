@@ -43,6 +43,8 @@ export interface EarlierFailure {
   readonly title: string;
   readonly seenOn: number;
   readonly last: string;
+  /** The id of the run that closed it, if it is gone. */
+  readonly closedBy?: string | undefined;
   /** A sentence with the result of replaying the failing trial in this run, if it was replayed. */
   readonly replay?: string | undefined;
 }
@@ -112,6 +114,7 @@ export function findClosedFailures(run: NightlyRun, earlier: readonly NightlyRun
       title,
       seenOn: seenIn.length,
       last: seenIn.at(-1)?.date ?? closed?.lastSeen ?? run.date,
+      closedBy: run.id,
       replay: sentence,
     };
   });
@@ -132,10 +135,10 @@ export function findGoneFailures(
   const isListed = (id: string): boolean =>
     hasSymptom(run, id) || closed.some(({ fingerprint }) => fingerprint.id === id);
   const others = buildFailureHistories([...selectEarlierRuns(run, earlier, null), run], lookback)
-    .filter(({ isGone, system, fingerprint }) => isGone && systems.has(system) && !isListed(fingerprint.id))
-    .map(({ fingerprint, occurrences, last }) => {
+    .filter(({ closedBy, system, fingerprint }) => closedBy && systems.has(system) && !isListed(fingerprint.id))
+    .map(({ fingerprint, occurrences, last, closedBy }) => {
       const { title } = describeFailure({ fingerprint, items: last.items });
-      return { fingerprint, title, seenOn: occurrences.length, last: last.run.date };
+      return { fingerprint, title, seenOn: occurrences.length, last: last.run.date, closedBy };
     });
   return [...closed, ...others];
 }

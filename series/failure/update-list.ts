@@ -73,8 +73,8 @@ function findRepeatedId(database: ResultsDatabase, trial: TrialRow, own: Failure
 function listFailuresOfNights(database: ResultsDatabase): void {
   using runLog = openNightlyRunLog(database.directory, 'read');
   const list = new FailureList(database);
-  for (const { fingerprint, isGone, occurrences, system } of buildFailureHistories(runLog.list())) {
-    if (isGone || fingerprint.outcome !== 'violation') continue;
+  for (const { fingerprint, closedBy, occurrences, system } of buildFailureHistories(runLog.list())) {
+    if (closedBy || fingerprint.outcome !== 'violation') continue;
     const items = occurrences.toReversed().flatMap((occurrence) => occurrence.items);
     const examples = occurrences.toReversed().flatMap((occurrence) => rankExamples(occurrence.items));
     const trial = examples.map((item) => database.findTrial(item.trial)).find((row) => row?.outcome === 'violation');
