@@ -42,6 +42,15 @@ export function describeFind({ id, title }: ItemNames, { listings, trial, spec }
 const sortListings = (listings: readonly Listing[]): Listing[] =>
   listings.toSorted((a, b) => Number(a.isExpected) - Number(b.isExpected));
 
+/** The results of a find that is still being investigated, each with the file that it takes to replay it. */
+export function exportUnfinishedFind(names: ItemNames, find: Find, context: ExportContext): ItemResult[] {
+  const listings = sortListings(find.listings);
+  return describeFind(names, find).map((result, rank) => ({
+    ...result,
+    ...exportFailureFile(result.id, (listings[rank] as Listing).failure, find.spec, context),
+  }));
+}
+
 export function exportFind(names: ItemNames, find: Find, context: ExportContext): ItemResult[] {
   const { trial, shrunk, spec, errors } = find;
   const listings = sortListings(find.listings);

@@ -45,6 +45,8 @@ export interface ItemOptions {
   readonly runStartedAt: number;
   /** Gets the results of a failed trial as soon as it is seen, and whenever they change. They replace those of `id`. */
   readonly onFound?: (id: string, results: readonly ItemResult[]) => void;
+  /** Only its output directory reaches the merge, so that must have each failure from the moment that it is seen. */
+  readonly isShard?: boolean;
   /** The items of this run that have ended. A queue's worker does not know them, and shrinks nothing. */
   readonly finished?: readonly NightlyItem[];
   readonly onProgress: (text: string) => void;

@@ -132,6 +132,7 @@ export async function executeNightlyRun(plan: NightlyPlan, options: NightlyRunOp
     signal,
     source,
     runStartedAt: record.startedAt,
+    isShard: shard !== null,
     finished: record.items.filter((item) => item.state === 'done' && !isCarried(item)),
     onProgress: (text: string) => options.onProgress({ id }, text),
     onFound,

@@ -8,7 +8,7 @@ import type { Find, FindFields, InvestigationOptions, StageName } from '../../in
 import { investigate, reportFind } from '../../investigation/investigate.ts';
 import type { TrialSummary } from '../../summary.ts';
 import { Tally } from '../../tally.ts';
-import { describeFind, exportFind } from '../find-results.ts';
+import { describeFind, exportFind, exportUnfinishedFind } from '../find-results.ts';
 import type { ItemContext, ItemResult } from '../item.ts';
 import type { ItemNames } from '../trial-result.ts';
 
@@ -29,7 +29,11 @@ export function buildInvestigationOptions(
     ...context,
     examines: true,
     onProgress: (stage, text) => context.onProgress(stage === 'shrink' ? `shrinking: ${text}` : text),
-    onSaved: (find) => context.onFound?.(namesOf(find).id, describeFind(namesOf(find), find)),
+    onSaved(find) {
+      const names = namesOf(find);
+      const results = context.isShard ? exportUnfinishedFind(names, find, context) : describeFind(names, find);
+      context.onFound?.(names.id, results);
+    },
   };
 }
 
