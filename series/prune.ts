@@ -7,8 +7,8 @@ import { isRecord } from '../history/operation.ts';
 import type { ResultsDatabase } from '../history/store/results-database.ts';
 import type { TrialOutcome } from '../history/trial-records.ts';
 import { listedTitle } from '../trial/trial-report.ts';
+import { labelTrial } from './failure/label.ts';
 import { FailureList, stateOf } from './failure/list.ts';
-import { fingerprintOfTrial } from './failure/stored.ts';
 
 export interface PruneRule {
   /** Counted from a trial's start. */
@@ -32,7 +32,7 @@ export interface PrunePlan {
   readonly kept: readonly (OldTrial & { readonly why: 'running' | 'last-example'; readonly failure?: string })[];
 }
 
-/** Changes nothing. `now` is in milliseconds since 1970. */
+/** Deletes nothing, but stores the labels that it has to derive. `now` is in milliseconds since 1970. */
 export function planPrune(
   database: ResultsDatabase,
   { olderThanMs, outcomes, lastExamples }: PruneRule,
@@ -78,8 +78,8 @@ function findLastExamples(
 ): Map<string, string> {
   const examples = failed.flatMap((id) => {
     const trial = database.getTrial(id);
-    const fingerprint = fingerprintOfTrial(database, trial);
-    if (fingerprint === null) return [];
+    const fingerprint = labelTrial(database, trial)?.fingerprint;
+    if (fingerprint === undefined) return [];
     // The fingerprint alone is too coarse: a planted bug may share one with a real failure, and a stale read with a
     // lost write.
     const bugs = isRecord(trial.spec) ? (trial.spec.bugs ?? []) : [];

@@ -4,12 +4,23 @@ import { isCarried, type NightlyRun } from '../history/store/nightly-run.ts';
 import { type NightlyRunLog, openNightlyRunLog } from '../history/store/nightly-run-log.ts';
 import type { TrialFilter } from '../history/store/trial-listing.ts';
 import { outcomeOfSystem, resolveSystemName, systemsOf } from '../reports/nightly/systems.ts';
+import { formatCount, pluralize } from '../runtime/text.ts';
 import { Problem } from './problem.ts';
 
 /** Number of nightly runs shown in trends and lists. */
 const RUNS_MAX = 60;
 /** The cache expires after this long, because another process may have written a nightly run. */
 const CACHE_TTL_MS = 2000;
+
+export const isRunning = ({ endedAt, interrupted }: NightlyRun): boolean => endedAt === null && !interrupted;
+
+/** A run has no verdict until it ends. Null once it has. */
+export function describeProgress(run: NightlyRun): string | null {
+  if (!isRunning(run)) return null;
+  const checks = run.items.filter((item) => !isCarried(item));
+  const done = checks.filter(({ state }) => state === 'done').length;
+  return `Nightly run of ${run.id} is running: ${formatCount(done)} of ${pluralize(checks.length, 'check')} done.`;
+}
 
 export class NightlyRunCache {
   readonly #log: NightlyRunLog;

@@ -18,6 +18,8 @@ export interface ServiceOptions {
   /** Whether the badge may be seen without the token, so that a README on another site can show it. */
   readonly publicBadge: boolean;
   readonly limits: ServiceLimits;
+  /** The configuration file, unless it is the default. It decides which failures block nightly runs. */
+  readonly config?: string | undefined;
   /** The project's systems, with their files loaded. The first is the default. */
   readonly offers?: readonly SystemOffer[];
   /** The user's files that requests may name. */

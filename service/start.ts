@@ -16,12 +16,12 @@ import { BUILT_IN_DEFINITIONS } from '../trial/spec/definitions.ts';
 import { EventStreams } from './api/events.ts';
 import { createApp } from './app.ts';
 import { EventLog } from './events/event-log.ts';
-import { FailureIndex } from './failures.ts';
 import { describeFullDisk, maintainReserve } from './full-disk.ts';
 import { createMetrics } from './metrics.ts';
 import { NightlyRunCache } from './nightly-runs.ts';
 import type { ServiceOptions } from './options.ts';
 import { startPruning } from './pruning.ts';
+import { FailureBacklog } from './queue/backlog.ts';
 import { JobRunner } from './queue/job-runner.ts';
 import { JobTable } from './queue/jobs.ts';
 import { openServiceDatabase } from './queue/service-database.ts';
@@ -74,12 +74,12 @@ async function serve({ directory, readOnly, release }: ServedFolder, options: Se
   const listingConnection = openConnection(join(directory, DATABASE_FILE), 'read');
   mkdirSync(join(directory, 'reports'), { recursive: true });
 
-  const { definitions = BUILT_IN_DEFINITIONS } = options;
+  const { definitions = BUILT_IN_DEFINITIONS, config } = options;
   const listing = new TrialListing(listingConnection);
   const jobs = new JobTable(serviceDatabase);
   const events = new EventLog(serviceDatabase);
   const background = new BackgroundTasks(directory);
-  const failures = new FailureIndex(database, listing, () => nightlyRuns.listRecent());
+  const backlog = new FailureBacklog(database, { files: definitions.files, config });
   const nightlyRuns = new NightlyRunCache(directory);
   const streams = new EventStreams(options.limits.streamsMax);
   const metrics = createMetrics({ directory, jobs, listing, streams: () => streams.count });
@@ -90,11 +90,13 @@ async function serve({ directory, readOnly, release }: ServedFolder, options: Se
     listing,
     limits: options.limits,
     definitions,
+    config,
     onEnded: (job) => {
       metrics.recordJobEnd(job);
       if (job.trial === null) return;
-      failures.invalidate(job.trial);
       background.invalidate(job.trial);
+      // A job that was killed has not listed its trial.
+      backlog.listAndLabel();
     },
   });
   const trialService = new TrialService({
@@ -107,7 +109,7 @@ async function serve({ directory, readOnly, release }: ServedFolder, options: Se
     jobRunner,
     events,
     background,
-    failures,
+    backlog,
     nightlyRuns,
     limits: options.limits,
   });
@@ -156,6 +158,7 @@ async function serve({ directory, readOnly, release }: ServedFolder, options: Se
   }
   const stopRefilling = readOnly ? null : maintainReserve(directory);
   jobRunner.start();
+  backlog.listAndLabel();
   const stopPruning = options.prune && !readOnly ? startPruning(trialService, options.prune) : null;
   return {
     url: formatUrl(options.host, (server.address() as AddressInfo).port),
@@ -167,7 +170,7 @@ async function serve({ directory, readOnly, release }: ServedFolder, options: Se
       const closed = new Promise<void>((done) => server.close(() => done()));
       streams.end();
       server.closeIdleConnections();
-      await Promise.all([jobRunner.stop(), stopPruning?.()]);
+      await Promise.all([backlog.stop(), jobRunner.stop(), stopPruning?.()]);
       setTimeout(() => server.closeAllConnections(), DRAIN_TIMEOUT_MS).unref();
       await closed;
       await close();

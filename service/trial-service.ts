@@ -17,11 +17,12 @@ import { isReplTrial } from '../trial/repl/record.ts';
 import type { Definitions } from '../trial/spec/definitions.ts';
 import { acceptSpec, resolveRequest } from './accept-spec.ts';
 import type { EventLog } from './events/event-log.ts';
-import type { FailureIndex } from './failures.ts';
+import { listFailureGroups } from './failures.ts';
 import type { NightlyRunCache } from './nightly-runs.ts';
 import type { SystemOffer } from './offers.ts';
 import type { ServiceLimits } from './options.ts';
 import { Problem } from './problem.ts';
+import type { FailureBacklog } from './queue/backlog.ts';
 import type { JobRunner } from './queue/job-runner.ts';
 import type { Job, JobTable } from './queue/jobs.ts';
 import type { BackgroundTasks } from './work/background-thread.ts';
@@ -35,7 +36,7 @@ export interface TrialServiceParts {
   readonly jobRunner: JobRunner;
   readonly events: EventLog;
   readonly background: BackgroundTasks;
-  readonly failures: FailureIndex;
+  readonly backlog: FailureBacklog;
   readonly nightlyRuns: NightlyRunCache;
   readonly limits: ServiceLimits;
   /** The project's configured systems. */
@@ -73,17 +74,10 @@ export class TrialService {
     return describeStoredVerdict(this.parts.database, trial, [], []);
   }
 
-  /**
-   * Describes a trial's verdict for the list of failure groups. Returns null if the trial is gone or the service is
-   * busy, which must not fail the whole list.
-   */
-  async tryDescribeVerdict(id: string): Promise<string | null> {
-    try {
-      return (await this.describeVerdict(this.getTrial(id)))?.body ?? null;
-    } catch (error) {
-      if (error instanceof Problem || error instanceof StoreError) return null;
-      throw error;
-    }
+  listFailureGroups(): ReturnType<typeof listFailureGroups> {
+    const result = listFailureGroups(this.parts);
+    if (!result.complete) this.parts.backlog.label();
+    return result;
   }
 
   /** Finds the recent nightly run that ran a trial. A run that shrank the trial lists only the shrunk one. */
@@ -185,9 +179,6 @@ export class TrialService {
 
   /** Deletes trials that are known to be idle. */
   async discard(ids: readonly string[]): Promise<void> {
-    for (const id of await this.parts.background.deleteTrials(ids)) {
-      this.parts.failures.invalidate(id);
-      this.parts.events.append('deleted', null, id, {});
-    }
+    for (const id of await this.parts.background.deleteTrials(ids)) this.parts.events.append('deleted', null, id, {});
   }
 }

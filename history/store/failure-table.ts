@@ -16,6 +16,10 @@ export interface FailureRow extends FailureKey {
   readonly record: string;
 }
 
+const LACKS_RECORD = "outcome IN ('violation', 'unknown', 'vacuous', 'broken') AND failure IS NULL";
+/** A trial that may show a failure gets its record from whoever lists it, who knows best which code it tested. */
+const LACKS_LABEL = `${LACKS_RECORD} AND (is_listed OR outcome IN ('vacuous', 'broken'))`;
+
 export class FailureTable {
   readonly #db: Database;
 
@@ -54,6 +58,27 @@ export class FailureTable {
 
   saveOfTrial(trial: string, failure: string | null): void {
     this.#query((db) => db.prepare('UPDATE trials SET failure = ? WHERE id = ?').run(failure, trial));
+  }
+
+  /** Changes only a trial of `listTrialsToLabel`. */
+  fillOfTrial(trial: string, failure: string): void {
+    this.#query((db) =>
+      db.prepare(`UPDATE trials SET failure = ? WHERE id = ? AND ${LACKS_LABEL}`).run(failure, trial),
+    );
+  }
+
+  /** Newest first. */
+  listTrialsToLabel(): string[] {
+    const sql = `SELECT id FROM trials WHERE ${LACKS_LABEL} ORDER BY number DESC`;
+    return this.#query((db) => db.prepare(sql).pluck().all() as string[]);
+  }
+
+  hasUnlabelledTrials(): boolean {
+    return this.#query((db) => db.prepare(`SELECT 1 FROM trials WHERE ${LACKS_RECORD}`).get() !== undefined);
+  }
+
+  hasUnlistedNights(): boolean {
+    return this.#query((db) => db.prepare('SELECT 1 FROM nights WHERE NOT is_listed').get() !== undefined);
   }
 
   /** The trials that may have a failure which the list does not know yet, oldest first. */

@@ -10,6 +10,11 @@ import type { Database } from 'better-sqlite3';
 import { type NightlyRun, storedNightlyRunSchema } from './nightly-run.ts';
 import { DATABASE_FILE, openConnection } from './results-database.ts';
 import { asStoreError, StoreError } from './store-error.ts';
+import { resolveRunningState, type SqliteRow, WRITER_COLUMNS } from './stored-rows.ts';
+import { identifyThisProcess } from './writer-identity.ts';
+
+/** A reader that cannot see the run's process, as in another container, goes by its heartbeat. */
+const HEARTBEAT_INTERVAL_MS = 5000;
 
 /** Opens the log in a results folder. `write` creates the database if it is missing. Throws StoreError. */
 export function openNightlyRunLog(directory: string, mode: 'read' | 'write'): NightlyRunLog {
@@ -20,6 +25,7 @@ export function openNightlyRunLog(directory: string, mode: 'read' | 'write'): Ni
 export class NightlyRunLog {
   readonly #file: string;
   readonly #db: Database;
+  #heartbeat: NodeJS.Timeout | undefined;
 
   constructor(file: string, mode: 'read' | 'write') {
     this.#file = file;
@@ -53,35 +59,51 @@ export class NightlyRunLog {
   /** Inserts or replaces a run. Ignores a run with planted bugs. */
   save(run: NightlyRun): void {
     if (run.bugs.length > 0) return;
+    const { host, pid, born } = identifyThisProcess();
     this.#translateErrors(() =>
       this.#db
         .prepare(
-          `INSERT INTO nights (id, started_at, record, is_listed) VALUES (?, ?, ?, 1)
-           ON CONFLICT (id) DO UPDATE SET started_at = excluded.started_at, record = excluded.record`,
+          `INSERT INTO nights (id, started_at, record, is_listed, ${WRITER_COLUMNS})
+           VALUES (:id, :startedAt, :record, 1, :host, :pid, :born, :now) ON CONFLICT (id) DO UPDATE
+           SET (started_at, record, ${WRITER_COLUMNS}) = (:startedAt, :record, :host, :pid, :born, :now)`,
         )
-        .run(run.id, run.startedAt, JSON.stringify(run)),
+        .run({ id: run.id, startedAt: run.startedAt, record: JSON.stringify(run), host, pid, born, now: Date.now() }),
     );
+    clearInterval(this.#heartbeat);
+    if (run.endedAt === null) this.#heartbeat = setInterval(() => this.#beat(run.id), HEARTBEAT_INTERVAL_MS).unref();
+  }
+
+  #beat(id: string): void {
+    try {
+      this.#db.prepare('UPDATE nights SET heartbeat_at = ? WHERE id = ?').run(Date.now(), id);
+    } catch {
+      // The next `save` reports a database that takes no writes.
+    }
   }
 
   /**
-   * The most recent runs, sorted by start time, oldest first. `last` is the id of the run to end with. Throws
-   * StoreError if one cannot be read, because its failures may still be open.
+   * The most recent runs, sorted by start time, oldest first. `last` is the id of the run to end with. One that was
+   * killed is `interrupted`. Throws StoreError if one cannot be read, because its failures may still be open.
    */
   list(limit = 400, last: string | null = null): NightlyRun[] {
     const rows = this.#translateErrors(() =>
       this.#db
-        .prepare<[object], { id: string; record: string }>(
-          `SELECT id, iif(json_valid(record), record, 'null') AS record FROM nights WHERE record <> '{}'
+        .prepare<[object], SqliteRow & { id: string; record: string }>(
+          `SELECT id, iif(json_valid(record), record, 'null') AS record, ${WRITER_COLUMNS} FROM nights WHERE record <> '{}'
            AND (NOT json_valid(record) OR coalesce(json_array_length(record, '$.bugs'), 0) = 0)
            AND (:last IS NULL OR (started_at, number) <= (SELECT started_at, number FROM nights WHERE id = :last))
            ORDER BY started_at DESC, number DESC LIMIT :limit`,
         )
         .all({ limit, last }),
     );
-    return rows.map(({ id, record }) => this.#parse(id, record)).reverse();
+    return rows.reverse().map((row) => {
+      const run = this.#parse(row.id, row.record);
+      return run.endedAt === null && resolveRunningState(row) !== 'running' ? { ...run, interrupted: true } : run;
+    });
   }
 
   close(): void {
+    clearInterval(this.#heartbeat);
     this.#db.close();
   }
 

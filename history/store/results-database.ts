@@ -390,7 +390,8 @@ export class ResultsDatabase {
 
   /** Stores a verdict durably. The trial need not have finished. */
   saveVerdict(id: string, outcome: TrialOutcome, verdict: object): void {
-    this.#update(id, 'outcome = ?, verdict = ?, anomaly = NULL, failure = NULL', [outcome, JSON.stringify(verdict)]);
+    const outdated = 'anomaly = NULL, failure = NULL, is_listed = is_listed AND outcome IS ?';
+    this.#update(id, `outcome = ?, verdict = ?, ${outdated}`, [outcome, JSON.stringify(verdict), outcome]);
   }
 
   /**

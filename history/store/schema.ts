@@ -32,12 +32,16 @@ const MIGRATIONS: readonly string[] = [
   // Version 7 adds the I/O events of simulated servers (io-record.ts).
   'CREATE TABLE IF NOT EXISTS io_records (trial INTEGER PRIMARY KEY, listing BLOB NOT NULL, payloads BLOB NOT NULL);',
   // Version 8 adds the list of failures (failure-table.ts). It begins with the open failures of earlier nightly runs,
-  // and without earlier trials.
+  // and without earlier trials. A nightly run names its process, as a trial does.
   `CREATE TABLE failures (
      scope TEXT NOT NULL, id TEXT NOT NULL, record TEXT NOT NULL, spec TEXT NOT NULL, PRIMARY KEY (scope, id));
    ALTER TABLE trials ADD COLUMN failure TEXT;
    ALTER TABLE trials ADD COLUMN is_listed INTEGER NOT NULL DEFAULT 1;
-   ALTER TABLE nights ADD COLUMN is_listed INTEGER NOT NULL DEFAULT 0;`,
+   ALTER TABLE nights ADD COLUMN is_listed INTEGER NOT NULL DEFAULT 0;
+   ALTER TABLE nights ADD COLUMN writer_host TEXT;
+   ALTER TABLE nights ADD COLUMN writer_pid INTEGER;
+   ALTER TABLE nights ADD COLUMN writer_born TEXT;
+   ALTER TABLE nights ADD COLUMN heartbeat_at INTEGER;`,
 ];
 /** Incremented on every schema change. Stored in `PRAGMA user_version`. */
 export const SCHEMA_VERSION = 1 + MIGRATIONS.length;

@@ -5,7 +5,7 @@
 
 import type { Database } from 'better-sqlite3';
 import type { Json, Operation } from '../operation.ts';
-import type { TrialOutcome } from '../trial-records.ts';
+import { OUTCOMES, type TrialOutcome } from '../trial-records.ts';
 import { parseOperationRow } from './batch.ts';
 import { ORIGINAL_OF, resolveRunningState, type SqliteRow, WRITER_COLUMNS } from './stored-rows.ts';
 import type { TrialRow, TrialState } from './stored-trial.ts';
@@ -24,6 +24,8 @@ export interface TrialLine
   readonly shrunkFrom: string | null;
   /** The name that a user-defined system declares in its file. */
   readonly systemName: string | null;
+  /** The id of its stored fingerprint. */
+  readonly failure: string | null;
 }
 
 /** An imported history has neither faults nor a number of nodes. */
@@ -66,15 +68,16 @@ export interface TrialPage {
   readonly newer: number;
 }
 
-const INDEX = 'trials_listing_3';
+const INDEX = 'trials_listing_4';
 const SYSTEM_NAME = "CASE WHEN json_valid(provenance) THEN json_extract(provenance, '$.systemName') END";
+const FAILURE = "CASE WHEN json_valid(failure) THEN json_extract(failure, '$.fingerprint.id') END";
 const BUGS = "json_extract(spec, '$.bugs')";
 /**
  * The id of the trial that a trial was shrunk from, without the table's name, which an index expression may not
  * contain.
  */
 const ORIGINAL = ORIGINAL_OF.replaceAll('trials.', '');
-const COLUMNS = `number, id, state, outcome, system, world, workload, seed, started_at, duration_ns, ${BUGS}, anomaly, ${ORIGINAL}, ${SYSTEM_NAME}`;
+const COLUMNS = `number, id, state, outcome, system, world, workload, seed, started_at, duration_ns, ${BUGS}, anomaly, ${ORIGINAL}, ${SYSTEM_NAME}, ${FAILURE}`;
 const FROM_INDEX = `FROM trials INDEXED BY ${INDEX}`;
 /** The maximum number of operations scanned for one page. */
 const SCAN_MAX = 50_000;
@@ -83,6 +86,7 @@ const SCAN_MAX = 50_000;
 export function indexTrials(db: Database): void {
   db.exec(`DROP INDEX IF EXISTS trials_listing;
            DROP INDEX IF EXISTS trials_listing_2;
+           DROP INDEX IF EXISTS trials_listing_3;
            CREATE INDEX IF NOT EXISTS ${INDEX} ON trials (${COLUMNS});
            CREATE INDEX IF NOT EXISTS trials_by_outcome ON trials (outcome);
            CREATE INDEX IF NOT EXISTS trials_by_original ON trials (${ORIGINAL})`);
@@ -116,6 +120,13 @@ export class TrialListing {
       newer: before === null ? 0 : this.#count(and(where, 'number >= ?', before)),
       next: found.length > limit ? (trials.at(-1)?.number ?? null) : null,
     };
+  }
+
+  /** The trials that did not pass, the latest to start first. */
+  listFailed(filter: TrialFilter = { omitsShrunkCopies: true }): TrialLine[] {
+    return OUTCOMES.filter((outcome) => outcome !== 'pass')
+      .flatMap((outcome) => this.#selectLines(buildCondition({ ...filter, outcome }), -1))
+      .sort((a, b) => b.startedAt - a.startedAt || b.number - a.number);
   }
 
   /** Looks up one trial's summary. Returns null if there is no such trial. */
@@ -178,12 +189,16 @@ export class TrialListing {
   }
 
   /**
-   * Each system's newest judged trial, newest first. Only trials that Ordeal ran itself, without planted bugs, count.
+   * Each system's judged trial that started last, latest first. Only trials that Ordeal ran itself, without planted
+   * bugs, count.
    */
   latestJudged(): TrialLine[] {
     const isRunWithoutBugs = `system IS NOT NULL AND coalesce(${BUGS}, '[]') = '[]'`;
-    const newest = `SELECT max(number) ${FROM_INDEX} WHERE outcome IS NOT NULL AND ${isRunWithoutBugs} GROUP BY system`;
-    const rows = this.#db.prepare(`SELECT ${COLUMNS} FROM trials WHERE number IN (${newest}) ORDER BY number DESC`);
+    const byTime = 'ORDER BY started_at DESC, number DESC';
+    const ranked = `SELECT number, row_number() OVER (PARTITION BY system ${byTime}) AS position ${FROM_INDEX}
+                    WHERE outcome IS NOT NULL AND ${isRunWithoutBugs}`;
+    const latest = `SELECT number FROM (${ranked}) WHERE position = 1`;
+    const rows = this.#db.prepare(`SELECT ${COLUMNS} FROM trials WHERE number IN (${latest}) ${byTime}`);
     return rows
       .raw()
       .all()
@@ -280,6 +295,7 @@ export class TrialListing {
       anomaly: row[11] as string | null,
       shrunkFrom: typeof row[12] === 'string' ? row[12] : null,
       systemName: typeof row[13] === 'string' ? row[13] : null,
+      failure: typeof row[14] === 'string' ? row[14] : null,
     };
   }
 

@@ -28,6 +28,9 @@ export interface NightlyLinks {
   renderRepro(item: NightlyItem): Markup | null;
   /** The address of another nightly run's page. */
   runUrl(id: string): string | null;
+  /** Only the service knows a failure's state today, and whether a run is still running. */
+  stateOf?(failure: string): string | undefined;
+  describeProgress?(run: NightlyRun): string | null;
 }
 
 const ITEMS_MAX = 200;
@@ -35,12 +38,14 @@ const ITEMS_MAX = 200;
 /** `origin` stands beside the outcome, before the commit. */
 export function renderNightlyBanner(page: NightlyPage, links: NightlyLinks, origin: Content): Markup {
   const { run } = page;
-  const outcome = nightlyOutcomeOf(run);
+  const progress = links.describeProgress?.(run);
+  const outcome = progress ? 'none' : nightlyOutcomeOf(run);
+  const badge = outcome === 'none' ? html`<span class="outcome none">running</span>` : renderOutcomeBadge(outcome);
   const commit = run.commit && ` · commit ${truncate(run.commit, 20)}`;
   const planted = run.bugs.length === 0 ? null : ` · planted in every trial: ${run.bugs.join(', ')}`;
   return html`<header class="verdict ${outcome}">
-<div class="verdict-line">${renderOutcomeBadge(outcome)}<span class="run-origin">${origin}${commit}${planted}</span></div>
-<h1>${formatNightlyHeadline(run)}</h1>
+<div class="verdict-line">${badge}<span class="run-origin">${origin}${commit}${planted}</span></div>
+<h1>${progress ?? formatNightlyHeadline(run)}</h1>
 ${renderNotesAndFailures(page, links)}
 </header>`;
 }
@@ -50,7 +55,7 @@ export function renderNotesAndFailures(page: NightlyPage, links: NightlyLinks): 
   return [
     unexpected.map((failure) => renderFailure(page.run, failure, links)),
     listNightlyNotes(page).map(renderNote),
-    renderRankedGaps(listAllGaps(page), describeSkippedItems(page.run)),
+    links.describeProgress?.(page.run) ? null : renderRankedGaps(listAllGaps(page), describeSkippedItems(page.run)),
   ];
 }
 
@@ -63,8 +68,8 @@ function renderNote({ label, line, details }: NightlyNote): Markup | null {
 
 export function renderFailure(run: NightlyRun, failure: NightlyFailure, links: NightlyLinks): Markup {
   const outline = outlineFailure(run, failure);
-  const { id, name, place, state, headline, whyOpen, expectation, example, steps, details, bisect, sightings } =
-    outline;
+  const { id, name, place, headline, whyOpen, expectation, example, steps, details, bisect, sightings } = outline;
+  const state = links.stateOf?.(id) ?? outline.state;
   const report = links.report(example);
   const items = sightings
     .slice(0, ITEMS_MAX)

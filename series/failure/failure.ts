@@ -37,7 +37,7 @@ const symptomSchema = z.object({
 });
 export type FailureSymptom = z.output<typeof symptomSchema>;
 
-export const codeSchema = nightlyRunSchema.pick({ commit: true, sources: true });
+export const codeSchema = nightlyRunSchema.pick({ commit: true, sources: true }).strip();
 
 export const failureSchema = z.object({
   /** Its id and title. A rerun keeps those of the failure that it repeats, although its symptoms may differ. */

@@ -9,12 +9,13 @@ import { systemsOf } from '../../reports/nightly/systems.ts';
 import { computeTrends } from '../../reports/nightly/trends.ts';
 import { renderBadge } from '../badge.ts';
 import { type ComparedTrial, compareTrials, differenceSchema, measureSchema } from '../compare.ts';
-import { addGroupMessages } from '../failures.ts';
+import { countPlanted, GROUP_TRIALS_SHOWN } from '../failures.ts';
 import { listStandings, type Standing, selectStanding } from '../standing.ts';
 import type { TrialService } from '../trial-service.ts';
 import { type AnyRoute, defineRoute } from './route.ts';
 import {
   FAULTS_MAX,
+  failureStateSchema,
   faultSchema,
   fingerprintSchema,
   formatIsoTime,
@@ -34,7 +35,7 @@ const comparedSchema = z.strictObject({
 
 const standingSchema = z.strictObject({
   system: z.string().nullable(),
-  what: z.enum(['night', 'trial', 'nothing']),
+  what: z.enum(['night', 'trial', 'failure', 'nothing']),
   outcome: outcomeSchema.nullable(),
   at: timestampSchema.nullable(),
   name: z.string().nullable(),
@@ -42,10 +43,16 @@ const standingSchema = z.strictObject({
 /** Other parameters are ignored, because links to badges often carry some. */
 const systemQuerySchema = z.object({ system: z.string().max(4000).optional() });
 
-const toStandingJson = ({ at, ...rest }: Standing) => ({ ...rest, at: at === null ? null : formatIsoTime(at) });
+const toStandingJson = ({ system, what, outcome, at, name }: Standing) => ({
+  system,
+  what,
+  outcome,
+  at: at === null ? null : formatIsoTime(at),
+  name,
+});
 
 export function createInsightRoutes(trialService: TrialService): AnyRoute[] {
-  const { failures, nightlyRuns } = trialService.parts;
+  const { nightlyRuns } = trialService.parts;
   const tag = 'insight';
   return [
     defineRoute({
@@ -78,22 +85,22 @@ export function createInsightRoutes(trialService: TrialService): AnyRoute[] {
       path: '/failures',
       id: 'listFailures',
       tag,
-      summary: 'Trials that did not pass, grouped by fingerprint; most recent group first.',
+      summary: 'The failures, and the other trials that did not pass, grouped by fingerprint; most recent first.',
       responses: {
         200: {
-          description: 'Groups of failures. `complete` is false while some of the latest are not grouped yet.',
+          description: 'Groups of failures. `complete` is false while some trials are not grouped yet.',
           json: z.strictObject({
             groups: z.array(
               z.strictObject({
                 fingerprint: fingerprintSchema,
-                message: z
-                  .string()
-                  .nullable()
-                  .meta({ description: 'The sentence of the latest trial; only for the most recent groups.' }),
+                state: failureStateSchema,
+                message: z.string().meta({ description: 'What happened, in one sentence.' }),
                 count: z.number().int(),
                 planted: z.number().int(),
-                first: trialLineSchema,
-                last: trialLineSchema,
+                firstSeenAt: timestampSchema,
+                lastSeenAt: timestampSchema,
+                first: trialLineSchema.nullable().meta({ description: 'Null if no trial is stored.' }),
+                last: trialLineSchema.nullable(),
                 trials: z.array(trialLineSchema),
               }),
             ),
@@ -101,15 +108,23 @@ export function createInsightRoutes(trialService: TrialService): AnyRoute[] {
           }),
         },
       },
-      async handle() {
-        const { groups, complete } = failures.listGroups();
-        const groupsWithMessages = await addGroupMessages(groups, (trial) => trialService.tryDescribeVerdict(trial));
-        const json = groupsWithMessages.map(({ first, last, trials, ...rest }) => ({
-          ...rest,
-          first: toTrialLineJson(first),
-          last: toTrialLineJson(last),
-          trials: trials.map(toTrialLineJson),
-        }));
+      handle() {
+        const { groups, complete } = trialService.listFailureGroups();
+        const json = groups.map(({ fingerprint, state, finding, trials, firstSeenAt, lastSeenAt }) => {
+          const shown = trials.slice(0, GROUP_TRIALS_SHOWN).map(toTrialLineJson);
+          return {
+            fingerprint,
+            state,
+            message: finding.headline,
+            count: trials.length,
+            planted: countPlanted(trials),
+            firstSeenAt: formatIsoTime(firstSeenAt),
+            lastSeenAt: formatIsoTime(lastSeenAt),
+            first: trials.slice(-1).map(toTrialLineJson)[0] ?? null,
+            last: shown[0] ?? null,
+            trials: shown,
+          };
+        });
         return { status: 200, json: { groups: json, complete } };
       },
     }),
@@ -148,7 +163,7 @@ export function createInsightRoutes(trialService: TrialService): AnyRoute[] {
       id: 'showStanding',
       tag,
       summary:
-        "Outcome of each system's latest finished nightly run, or else of its latest trial without a planted bug.",
+        "Outcome of each system's latest nightly run, or else of its latest trial. An open failure keeps it from passing.",
       query: systemQuerySchema,
       responses: {
         200: {

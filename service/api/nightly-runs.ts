@@ -6,10 +6,11 @@ import { NIGHTLY_ITEM_KINDS, type NightlyRun } from '../../history/store/nightly
 import { describeNightlyRun } from '../../reports/nightly/sentence.ts';
 import { systemsOf } from '../../reports/nightly/systems.ts';
 import { groupFailures, isNew, toStripCell } from '../../reports/nightly/trends.ts';
-import { filterNightlyRuns } from '../nightly-runs.ts';
+import { indexFailures, NOT_TRACKED } from '../failures.ts';
+import { describeProgress, filterNightlyRuns, isRunning } from '../nightly-runs.ts';
 import type { TrialService } from '../trial-service.ts';
 import { type AnyRoute, defineRoute } from './route.ts';
-import { fingerprintSchema, formatIsoTime, nightlyRunParams, timestampSchema } from './schemas.ts';
+import { failureStateSchema, fingerprintSchema, formatIsoTime, nightlyRunParams, timestampSchema } from './schemas.ts';
 import { trialFilterFields } from './trials.ts';
 
 /** Query parameters that filter nightly runs, shared by the API and the page. */
@@ -23,6 +24,7 @@ const nightlyRunLineSchema = z
   .strictObject({
     night: z.string(),
     date: z.string(),
+    state: z.enum(['running', 'interrupted', 'finished']),
     outcome: outcomeSchema,
     failures: z.number().int().meta({ description: 'The number of distinct failures.' }),
     sentence: z.string(),
@@ -36,7 +38,14 @@ const nightlyRunLineSchema = z
 const nightlyRunSchema = z
   .strictObject({
     ...nightlyRunLineSchema.shape,
-    groups: z.array(z.strictObject({ fingerprint: fingerprintSchema, new: z.boolean(), items: z.array(z.string()) })),
+    groups: z.array(
+      z.strictObject({
+        fingerprint: fingerprintSchema,
+        state: failureStateSchema,
+        new: z.boolean(),
+        items: z.array(z.string()),
+      }),
+    ),
     items: z.array(
       z.strictObject({
         id: z.string(),
@@ -49,7 +58,8 @@ const nightlyRunSchema = z
   })
   .meta({ id: 'Night' });
 
-export function createNightlyRunRoutes({ parts: { nightlyRuns, listing } }: TrialService): AnyRoute[] {
+export function createNightlyRunRoutes({ parts }: TrialService): AnyRoute[] {
+  const { nightlyRuns, listing } = parts;
   const tag = 'nights';
   return [
     defineRoute({
@@ -77,8 +87,10 @@ export function createNightlyRunRoutes({ parts: { nightlyRuns, listing } }: Tria
       responses: { 200: { description: 'The nightly run.', json: nightlyRunSchema } },
       handle({ params }) {
         const { run, earlier } = nightlyRuns.getWithEarlier(params.night);
+        const failures = indexFailures(parts);
         const groups = groupFailures(run, earlier).map((failure) => ({
           fingerprint: failure.fingerprint,
+          state: failures.get(failure.fingerprint.id)?.state ?? (NOT_TRACKED as typeof NOT_TRACKED),
           new: isNew(failure),
           items: failure.items.map(({ id }) => id),
         }));
@@ -102,7 +114,8 @@ function toNightlyRunLineJson(run: NightlyRun): z.output<typeof nightlyRunLineSc
   return {
     // The run's id, date, outcome and number of failures.
     ...toStripCell(run),
-    sentence: describeNightlyRun(run),
+    state: isRunning(run) ? 'running' : run.interrupted ? 'interrupted' : 'finished',
+    sentence: describeProgress(run) ?? describeNightlyRun(run),
     systems: systemsOf(run),
     commit: run.commit,
     startedAt: formatIsoTime(run.startedAt),

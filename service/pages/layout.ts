@@ -5,7 +5,7 @@ import { type Content, html, type Markup } from '../../reports/escape.ts';
 import { renderOutcomeBadge } from '../../reports/outcome-badge.ts';
 import type { Assets } from '../assets.ts';
 import { formatAge } from '../badge.ts';
-import type { FailureState } from '../failure-states.ts';
+import type { FailureGroup } from '../failures.ts';
 
 export interface Page {
   readonly title: string;
@@ -80,7 +80,8 @@ export function renderOutcome(outcome: TrialOutcome | null, otherwise: string): 
     : html`<span class="tone ${outcome}">${renderOutcomeBadge(outcome)}</span>`;
 }
 
-export function renderFailureState(state: FailureState): Markup {
+export function renderFailureState(state: FailureGroup['state'] | undefined): Markup | null {
+  if (state === undefined) return null;
   return html` <span class="failure-state is-${state.replace(' ', '-')}">${state}</span>`;
 }
 

@@ -9,7 +9,7 @@ import { DEFAULT_OUT } from '../../reports/nightly/default-out.ts';
 import { describeFailure } from '../../reports/nightly/failure-text.ts';
 import { buildItemReproCommand } from '../../reports/nightly/outcome.ts';
 import { renderNightlyBody } from '../../reports/nightly/page-body.ts';
-import { buildNightlyPage } from '../../reports/nightly/page-data.ts';
+import { buildNightlyPage, type NightlyPage } from '../../reports/nightly/page-data.ts';
 import { renderOutcomeStrip } from '../../reports/nightly/strip.ts';
 import { systemsOf } from '../../reports/nightly/systems.ts';
 import { groupFailures, toStripCell } from '../../reports/nightly/trends.ts';
@@ -18,8 +18,8 @@ import { capitalize } from '../../reports/wording.ts';
 import { ordealCommand } from '../../runtime/shell-quoting.ts';
 import { truncate } from '../../runtime/text.ts';
 import { nightlyRunFilterFields } from '../api/nightly-runs.ts';
-import { FailureStates } from '../failure-states.ts';
-import { filterNightlyRuns } from '../nightly-runs.ts';
+import { indexFailures, NOT_TRACKED, type TrackedFailure } from '../failures.ts';
+import { describeProgress, filterNightlyRuns, isRunning } from '../nightly-runs.ts';
 import type { TrialService } from '../trial-service.ts';
 import { parseQuery, renderFilterForm, renderSelectFilter } from './filters.ts';
 import {
@@ -41,11 +41,12 @@ const COLUMNS = [
   { title: 'started (UTC)', kind: 'number' },
 ] as const;
 
-export function renderNightlyRunsPage({ parts: { nightlyRuns, listing } }: TrialService, query: object): Page {
+export function renderNightlyRunsPage({ parts }: TrialService, query: object): Page {
+  const { nightlyRuns, listing } = parts;
   const { values, texts } = parseQuery(nightlyRunFilterFields, query);
   const runs = nightlyRuns.listRecent();
   const matching = filterNightlyRuns(runs, values);
-  const states = new FailureStates(runs);
+  const failures = indexFailures(parts);
   const filters = renderFilterForm('/nights', texts, [
     renderSelectFilter(texts, 'outcome', OUTCOMES),
     renderSelectFilter(texts, 'anomaly', listing.valuesOf('anomaly')),
@@ -59,21 +60,21 @@ export function renderNightlyRunsPage({ parts: { nightlyRuns, listing } }: Trial
     matching.length === 0
       ? renderParagraph(emptyMessage)
       : [
-          renderOutcomeStrip(matching.map(toStripCell), formatNightlyRunPath),
-          renderTable('Nightly runs', COLUMNS, matching.map((run) => renderRow(run, states)).reverse()),
+          renderOutcomeStrip(matching.filter((run) => !isRunning(run)).map(toStripCell), formatNightlyRunPath),
+          renderTable('Nightly runs', COLUMNS, matching.map((run) => renderRow(run, failures)).reverse()),
         ];
   return { title: 'Nightly runs', navigationPath: '/nights', body: html`<h1>Nightly runs</h1>${filters}${results}` };
 }
 
-function renderRow(run: NightlyRun, states: FailureStates): Content[] {
+function renderRow(run: NightlyRun, failures: ReadonlyMap<string, TrackedFailure>): Content[] {
   const titles = groupFailures(run, []).map((failure) => [
     truncate(capitalize(describeFailure(failure).title), 80),
-    renderFailureState(states.ofFingerprint(failure.fingerprint.id)),
+    renderFailureState(failures.get(failure.fingerprint.id)?.state),
   ]);
   const omittedNote = titles.length > FAILURES_NAMED ? `and ${titles.length - FAILURES_NAMED} more` : null;
   return [
-    run.endedAt === null ? renderOutcome(null, 'not ended') : renderOutcome(toStripCell(run).outcome, ''),
-    renderNightlyRunLink(run.id),
+    renderOutcome(isRunning(run) ? null : toStripCell(run).outcome, 'running'),
+    [renderNightlyRunLink(run.id), run.interrupted ? html` <small>interrupted</small>` : null],
     renderList([...titles.slice(0, FAILURES_NAMED), omittedNote], 'plain') ?? '–',
     systemsOf(run).join(', ') || '–',
     truncate(run.commit ?? '–', 20),
@@ -81,13 +82,27 @@ function renderRow(run: NightlyRun, states: FailureStates): Content[] {
   ];
 }
 
-export function renderNightlyRunPage({ parts: { nightlyRuns, listing } }: TrialService, id: string): Page {
-  const { run, earlier } = nightlyRuns.getWithEarlier(id);
-  const body = renderNightlyBody(buildNightlyPage(run, earlier), buildNightlyLinks(listing));
+export function renderNightlyRunPage({ parts }: TrialService, id: string): Page {
+  const { run, earlier } = parts.nightlyRuns.getWithEarlier(id);
+  const failures = indexFailures(parts);
+  const body = renderNightlyBody(buildCurrentPage(run, earlier, failures), buildNightlyLinks(parts.listing, failures));
   return { title: `Nightly run of ${id}`, navigationPath: '/nights', body };
 }
 
-export function buildNightlyLinks(listing: TrialListing): NightlyLinks {
+/** Does not call a failure closed that has come back since. */
+export function buildCurrentPage(
+  run: NightlyRun,
+  earlier: readonly NightlyRun[],
+  failures: ReadonlyMap<string, TrackedFailure>,
+): NightlyPage {
+  const page = buildNightlyPage(run, earlier);
+  const closed = page.closed.filter(
+    ({ fingerprint }) => (failures.get(fingerprint.id)?.state ?? 'closed') === 'closed',
+  );
+  return { ...page, closed };
+}
+
+export function buildNightlyLinks(listing: TrialListing, failures: ReadonlyMap<string, TrackedFailure>): NightlyLinks {
   // A nightly run's trials may be in another results folder, or deleted.
   const findStoredTrial = ({ trial }: NightlyItem): string | null => trial && (listing.findTrial(trial)?.id ?? null);
   return {
@@ -109,5 +124,7 @@ export function buildNightlyLinks(listing: TrialListing): NightlyLinks {
       return html`${renderParagraph(downloadInstruction)}${renderCopyableCommand(commandForDownload, name)}`;
     },
     runUrl: formatNightlyRunPath,
+    stateOf: (id) => failures.get(id)?.state ?? NOT_TRACKED,
+    describeProgress,
   };
 }

@@ -7,26 +7,29 @@ import type { NightlyRun } from '../../history/store/nightly-run.ts';
 import type { TrialListing } from '../../history/store/trial-listing.ts';
 import { type Content, escapeScriptJson, html, type Markup } from '../../reports/escape.ts';
 import { renderNightlyBanner, renderNotesAndFailures } from '../../reports/nightly/banner.ts';
-import { buildNightlyPage } from '../../reports/nightly/page-data.ts';
 import { formatNightlyHeadline } from '../../reports/nightly/sentence.ts';
 import { renderOutcomeStrip } from '../../reports/nightly/strip.ts';
 import { selectComparableRuns, systemsOf } from '../../reports/nightly/systems.ts';
-import { computeTrends, formatTrendValue, toStripCell } from '../../reports/nightly/trends.ts';
-import { renderCollapsed, renderParagraph, renderSection, renderTable } from '../../reports/parts.ts';
+import { computeTrends, formatTrendValue, isExcused, toStripCell } from '../../reports/nightly/trends.ts';
+import { renderCollapsed, renderList, renderParagraph, renderSection, renderTable } from '../../reports/parts.ts';
 import { describeTestedSystem, formatSystemLabel } from '../../reports/tested-system.ts';
 import { formatCount, pluralize } from '../../runtime/text.ts';
 import { formatAge } from '../badge.ts';
+import { indexFailures, selectOpenFailures, type TrackedFailure } from '../failures.ts';
+import { describeProgress, isRunning } from '../nightly-runs.ts';
 import { listStandings, type Standing, selectStanding } from '../standing.ts';
 import type { TrialService } from '../trial-service.ts';
+import { formatFailureName, renderFailureLink } from './failures.ts';
 import {
   formatNightlyRunPath,
   type Page,
   renderChartFigure,
+  renderFailureState,
   renderNightlyRunLink,
   renderOutcome,
   renderTrialLink,
 } from './layout.ts';
-import { buildNightlyLinks } from './nightly-runs.ts';
+import { buildCurrentPage, buildNightlyLinks } from './nightly-runs.ts';
 import { renderJobTable } from './queue.ts';
 import { renderTrialTable } from './trial-table.ts';
 import { NO_TRIALS } from './trials.ts';
@@ -38,37 +41,66 @@ const CHARTED_TRENDS = ['recovery time', 'p99 latency'];
 
 export function renderOverviewPage(trialService: TrialService): Page {
   const { nightlyRuns, listing } = trialService.parts;
-  const runs = nightlyRuns.listRecent();
-  const standings = listStandings(trialService);
+  const { running = [], runs = [] } = Object.groupBy(nightlyRuns.listRecent(), (run) =>
+    isRunning(run) ? 'running' : 'runs',
+  );
+  const failures = indexFailures(trialService.parts);
+  const standings = listStandings(trialService, failures);
   const worst = selectStanding(standings);
-  const worstRun = runs.find(({ id }) => id === worst.name);
-  const links = buildNightlyLinks(listing);
-  const pageOf = (run: NightlyRun) => buildNightlyPage(run, runs.slice(0, runs.indexOf(run)));
-  const otherRuns = runs.filter((run) => run !== worstRun && standings.some(({ name }) => name === run.id));
-  const body = html`${worstRun === undefined ? renderTrialBanner(worst, listing) : renderNightlyBanner(pageOf(worstRun), links, renderOrigin(worstRun))}
-${standings.length < 2 ? null : renderSystemTable(standings, listing)}
-${otherRuns.map((run) => renderSection(formatNightlyHeadline(run), renderNotesAndFailures(pageOf(run), links)))}
-${renderActivity(trialService, runs.at(-1))}
+  const links = buildNightlyLinks(listing, failures);
+  const pages = runs.flatMap((run, index) =>
+    standings.some(({ night }) => night?.id === run.id) ? buildCurrentPage(run, runs.slice(0, index), failures) : [],
+  );
+  const worstPage = pages.find(({ run }) => worst.what === 'night' && run.id === worst.name);
+  const worstFailure = worst.what === 'failure' ? failures.get(worst.name ?? '') : undefined;
+  const shown = pages.flatMap((page) => page.failures).filter((failure) => !isExcused(failure));
+  const otherFailures = selectOpenFailures(failures).filter(
+    (failure) => failure !== worstFailure && !shown.some(({ fingerprint }) => fingerprint.id === failure.id),
+  );
+  const body = html`${worstPage === undefined ? renderBanner(worst, listing, worstFailure) : renderNightlyBanner(worstPage, links, renderOrigin(worstPage.run))}
+${renderSection('Open failures', renderList(otherFailures.map(renderOpenFailure), 'plain'))}
+${standings.length < 2 ? null : renderSystemTable(standings, listing, failures)}
+${pages.map((page) => (page === worstPage ? null : renderSection(formatNightlyHeadline(page.run), renderNotesAndFailures(page, links))))}
+${renderActivity(trialService, running)}
 ${renderLatestTrials(trialService)}
-${renderTrends(worstRun === undefined ? runs : selectComparableRuns(worstRun, runs), worstRun)}`;
+${renderTrends(worst.night === undefined ? runs : selectComparableRuns(worst.night, runs), worst.night)}`;
   return { title: 'Overview', navigationPath: '/', body };
 }
 
 const renderOrigin = ({ id, startedAt, endedAt }: NightlyRun): Markup =>
   html`<a href="${formatNightlyRunPath(id)}">All results</a> · ${formatAge(Date.now() - (endedAt ?? startedAt))}`;
 
-/** The banner for a results folder without a finished nightly run. */
-function renderTrialBanner({ system, outcome, at, name }: Standing, listing: TrialListing): Markup {
+const renderOpenFailure = (failure: TrackedFailure): Markup =>
+  html`${renderFailureLink(failure)}${renderFailureState(failure.state)} <small>last seen ${formatAge(Date.now() - failure.lastSeenAt)}</small>`;
+
+/** The banner for a standing that does not come from a nightly run. */
+function renderBanner(
+  { system, outcome, at, name }: Standing,
+  listing: TrialListing,
+  failure?: TrackedFailure,
+): Markup {
   const renderHeader = (title: string, note: Content = null): Markup =>
     html`<header class="verdict ${outcome ?? 'none'}"><div class="verdict-line">${renderOutcome(outcome, 'no result')}</div><h1>${title}</h1>${renderParagraph(note)}</header>`;
   if (name === null || at === null) return renderHeader('No result yet from a run without planted bugs.');
+  if (failure !== undefined)
+    return renderHeader(`A failure is open: ${formatFailureName(failure)}.`, [
+      failure.finding.headline,
+      html`<br>`,
+      renderOpenFailure(failure),
+    ]);
   const tested = system === null ? '' : ` of ${describeTestedSystem({ system, name: listing.nameOfSystem(system) })}`;
   const title = `Latest trial${tested} without a planted bug: ${listing.findTrial(name)?.anomaly ?? outcome}.`;
   return renderHeader(title, [renderTrialLink(name), `, ${formatAge(Date.now() - at)}`]);
 }
 
-function renderSystemTable(standings: readonly Standing[], listing: TrialListing): Markup | null {
+function renderSystemTable(
+  standings: readonly Standing[],
+  listing: TrialListing,
+  failures: ReadonlyMap<string, TrackedFailure>,
+): Markup | null {
   const renderLastTested = (runKind: Standing['what'], name: string): Content => {
+    const failure = failures.get(name);
+    if (failure !== undefined) return [renderFailureLink(failure), renderFailureState(failure.state)];
     if (runKind === 'night') return renderNightlyRunLink(name);
     const anomaly = listing.findTrial(name)?.anomaly ?? null;
     return [renderTrialLink(name), anomaly && `: ${anomaly}`];
@@ -79,25 +111,21 @@ function renderSystemTable(standings: readonly Standing[], listing: TrialListing
     name === null ? '–' : renderLastTested(runKind, name),
     at === null ? '–' : formatAge(Date.now() - at),
   ]);
-  const columns = [
-    { title: 'outcome', kind: 'bare' },
-    { title: 'system', kind: 'head' },
-    'last tested',
-    'when',
-  ] as const;
+  const columns = [{ title: 'outcome', kind: 'bare' }, { title: 'system', kind: 'head' }, 'based on', 'when'] as const;
   return renderSection('Systems', renderTable('Standing of each system', columns, rows));
 }
 
-function renderActivity({ parts: { jobs } }: TrialService, latest: NightlyRun | undefined): Markup | null {
+function renderActivity({ parts: { jobs } }: TrialService, nightlyRuns: readonly NightlyRun[]): Markup | null {
   const running = jobs.listByState('running');
   const waiting = jobs.count('waiting');
   return renderSection('Now', [
-    latest?.endedAt === null && !latest.interrupted
-      ? renderParagraph(html`<a href="${formatNightlyRunPath(latest.id)}">${formatNightlyHeadline(latest)}</a>`)
-      : null,
-    running.length === 0
-      ? renderParagraph(html`Nothing is running. <a href="/start">Start a trial</a>`)
-      : renderJobTable(running),
+    nightlyRuns.map((run) =>
+      renderParagraph(html`<a href="${formatNightlyRunPath(run.id)}">${describeProgress(run)}</a>`),
+    ),
+    running.length === 0 ? null : renderJobTable(running),
+    running.length + nightlyRuns.length > 0
+      ? null
+      : renderParagraph(html`Nothing is running. <a href="/start">Start a trial</a>`),
     waiting === 0 ? null : renderParagraph(html`<a href="/queue">${pluralize(waiting, 'job')} waiting</a>`),
   ]);
 }

@@ -8,7 +8,7 @@ import { formatDuration } from '../../reports/times.ts';
 import { formatValue } from '../../reports/wording.ts';
 import { truncate } from '../../runtime/text.ts';
 import { testedCommit } from '../../trial/provenance.ts';
-import { FailureStates } from '../failure-states.ts';
+import { findFailureOfTrial, indexFailures } from '../failures.ts';
 import type { TrialService } from '../trial-service.ts';
 import { renderFailureState, renderOutcome, renderTimestamp, renderTrialLink } from './layout.ts';
 
@@ -19,16 +19,14 @@ const LIST_CHARS_MAX = 120;
 
 /** `isSelectable` adds checkboxes for choosing two trials to compare. */
 export function renderTrialTable(
-  { parts: { listing, nightlyRuns } }: TrialService,
+  { parts: { listing, database } }: TrialService,
   trials: readonly TrialLine[],
   label: string,
   isSelectable = false,
 ): Markup {
-  const states = new FailureStates(nightlyRuns.listRecent());
-  const renderAnomaly = (trial: TrialLine): Markup => {
-    const state = states.ofTrials([trial, ...listing.listShrunkFrom(trial)]);
-    return html`<b>${trial.anomaly}</b>${state === 'not tracked' ? null : renderFailureState(state)}`;
-  };
+  const failures = indexFailures({ database });
+  const renderAnomaly = (trial: TrialLine): Markup =>
+    html`<b>${trial.anomaly}</b>${renderFailureState(findFailureOfTrial(failures, trial)?.state)}`;
   const renderCheckbox = ({ id }: TrialLine): Markup =>
     html`<input type="checkbox" name="t" value="${id}" aria-label="Compare ${id}">`;
   const settings = trials.map((trial) => describeSettings(trial, listing.readSetup(trial)));

@@ -9,9 +9,11 @@ import { truncate } from '../../runtime/text.ts';
 import { historySourceOf, isImportedHistory } from '../../trial/imported/history-source.ts';
 import { isReplTrial } from '../../trial/repl/record.ts';
 import { toProgressJson } from '../api/schemas.ts';
+import { listFailuresShownOnlyBy } from '../failures.ts';
 import type { Job } from '../queue/jobs.ts';
 import { notesOf } from '../queue/tasks.ts';
 import type { TrialService } from '../trial-service.ts';
+import { renderFailureLink } from './failures.ts';
 import {
   type Page,
   renderActionButton,
@@ -47,7 +49,7 @@ export function renderManagePage(trialService: TrialService, id: string): Page {
   const row = trialService.getTrial(id);
   const body = html`<h1>${renderTrialLink(id)}</h1>
 <p>${renderOutcome(row.outcome, row.state)}${appendTestedSystem('', describeTrialSystem(row))}</p>
-${renderActions(row, null, trialService.hasReport(row))}`;
+${renderActions(trialService, row, null)}`;
   return { title: id, navigationPath: '/trials', body };
 }
 
@@ -60,7 +62,7 @@ export async function renderTrialPage(trialService: TrialService, id: string): P
   const body = html`${renderHeader(row, bugs, sentence, activeJob === null ? (job?.error ?? null) : null)}
 ${job === null ? null : renderList(notesOf(job.task), 'reading')}
 ${activeJob === null ? null : renderLivePanel(trialService, activeJob)}
-${renderActions(row, activeJob, trialService.hasReport(row))}
+${renderActions(trialService, row, activeJob)}
 ${renderSpec(row)}`;
   return { title: id, navigationPath: '/trials', body };
 }
@@ -130,7 +132,7 @@ ${counters}
 <noscript><p class="note">Without JavaScript, reload this page to update it.</p></noscript></section>`;
 }
 
-function renderActions(row: TrialRow, activeJob: Job | null, hasReport: boolean): Markup {
+function renderActions(trialService: TrialService, row: TrialRow, activeJob: Job | null): Markup {
   const path = `/trials/${row.id}`;
   const buttons: Markup[] = [];
   if (activeJob !== null)
@@ -141,7 +143,7 @@ function renderActions(row: TrialRow, activeJob: Job | null, hasReport: boolean)
     buttons.push(
       renderActionButton(
         `${path}/judge`,
-        row.verdict === null || !hasReport ? 'Judge what was recorded' : 'Judge again',
+        row.verdict === null || !trialService.hasReport(row) ? 'Judge what was recorded' : 'Judge again',
       ),
     );
     if (!isImportedHistory(row) && !isReplTrial(row)) buttons.push(renderActionButton(`${path}/again`, 'Run again'));
@@ -158,6 +160,11 @@ function renderActions(row: TrialRow, activeJob: Job | null, hasReport: boolean)
   ];
   const deleteControls = [
     renderParagraph('This also deletes all of the trial’s recorded data.'),
+    (row.outcome === 'pass' ? [] : listFailuresShownOnlyBy(trialService.parts, row.id)).map((failure) =>
+      renderParagraph(
+        html`<strong>Warning:</strong> this is the last trial of the open failure ${renderFailureLink(failure)}. The failure stays open, but its report and history will be gone.`,
+      ),
+    ),
     renderActionButton(`${path}/delete`, `Delete ${row.id}`, null, 'danger'),
   ];
   return html`<section class="actions" aria-label="Actions"><div class="buttons">${buttons}</div>

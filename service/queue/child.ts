@@ -8,9 +8,13 @@ import { openResultsDatabase, type ResultsDatabase } from '../../history/store/r
 import { isDiskFullError } from '../../history/store/store-error.ts';
 import type { TrialOutcome } from '../../history/trial-records.ts';
 import { serveTasks } from '../../runtime/process/serve-tasks.ts';
+import { labelTrial } from '../../series/failure/label.ts';
+import { createCommandSource } from '../../series/failure/source.ts';
+import { updateFailureList } from '../../series/failure/update-list.ts';
 import { createSingleTrialOptions, withRunner } from '../../series/runner.ts';
 import type { TrialEvent } from '../../series/summary.ts';
 import { importHistory } from '../../trial/imported/import-history.ts';
+import type { Definitions } from '../../trial/spec/definitions.ts';
 import { parseSpec } from '../../trial/spec/spec.ts';
 import { loadDefinitions } from '../../trial/spec/user-files.ts';
 import { writeReport } from '../../trial/trial-report.ts';
@@ -28,7 +32,23 @@ type EmitEvent = (event: TrialEvent) => void;
 serveTasks<JobRequest, TrialEvent, TaskResult>(async (request, signal, emit) => {
   try {
     using database = openResultsDatabase(request.store, 'write');
-    return await runTask(request, database, signal, emit);
+    const { task, files, config } = request;
+    const definitions = await loadDefinitions(files);
+    const result = await runTask(request, definitions, database, signal, emit);
+    let problem: string | null = null;
+    // A job's result stands even if some trial is damaged, or the disk is full by now. The backlog then tries again.
+    const tolerate = (work: () => void): void => {
+      try {
+        work();
+      } catch (error) {
+        problem ??= (error as Error).message;
+      }
+    };
+    if (task.kind !== 'backlog' || task.updatesList)
+      tolerate(() => updateFailureList(database, createCommandSource(database.directory, config), { definitions }));
+    for (const id of database.failures.listTrialsToLabel())
+      if (task.kind === 'backlog' || id === result.trial) tolerate(() => labelTrial(database, database.getTrial(id)));
+    return task.kind === 'backlog' ? { ...result, error: problem } : result;
   } catch (error) {
     const lackedRoom = isDiskFullError(error);
     if (!lackedRoom && !isUserFacing(error)) throw error;
@@ -37,12 +57,12 @@ serveTasks<JobRequest, TrialEvent, TaskResult>(async (request, signal, emit) => 
 }, 0);
 
 async function runTask(
-  { task, jobTag, files }: JobRequest,
+  { task, jobTag }: JobRequest,
+  definitions: Definitions,
   database: ResultsDatabase,
   signal: AbortSignal,
   emit: EmitEvent,
 ): Promise<TaskResult> {
-  const definitions = await loadDefinitions(files);
   const emitBegan = (trial: string): void => emit({ began: trial });
   const finishWithReport = (trial: string, outcome: TrialOutcome | null): TaskResult => ({
     trial,
@@ -52,6 +72,8 @@ async function runTask(
     interrupted: false,
   });
   switch (task.kind) {
+    case 'backlog':
+      return { trial: null, outcome: null, error: null, interrupted: false };
     case 'trial': {
       const emitProgress = throttle(PROGRESS_EVERY_MS, emit);
       const onEvent: EmitEvent = (event) => ('progress' in event ? emitProgress(event) : emit(event));

@@ -37,6 +37,7 @@ export interface JobRunnerParts {
   readonly listing: TrialListing;
   readonly limits: ServiceLimits;
   readonly definitions: Definitions;
+  readonly config?: string | undefined;
   /** Called when a job ends. */
   readonly onEnded: (job: Job) => void;
 }
@@ -57,8 +58,19 @@ const UPLOAD_GROWTH_MAX = 32;
 
 type ExitWithoutResult = Exclude<TaskEnd<TaskResult>, { result: TaskResult }>;
 
+export type JobChild = TaskProcess<JobRequest, TrialEvent, TaskResult>;
+
+export function createJobProcess(lane: Lane): JobChild {
+  // Children must not inherit the token, or debugger and coverage options.
+  const { ORDEAL_TOKEN: _token, NODE_OPTIONS: _options, NODE_V8_COVERAGE: _coverage, ...env } = process.env;
+  return new TaskProcess('service-job.mjs', {
+    nodeFlags: [`--max-old-space-size=${HEAP_MB_MAX[lane]}`],
+    env: { ...env, ORDEAL_SERVICE_PID: String(process.pid) },
+  });
+}
+
 interface RunningJob {
-  readonly child: TaskProcess<JobRequest, TrialEvent, TaskResult>;
+  readonly child: JobChild;
   /** Why the job was asked to stop; null if it was not. */
   stopReason: 'cancelled' | 'interrupted' | null;
   /** How long the service waits for this job on shutdown. */
@@ -190,15 +202,10 @@ export class JobRunner {
   }
 
   #startJob(job: Job): void {
-    const { jobs, events, database, definitions } = this.#parts;
+    const { jobs, events, database, definitions, config } = this.#parts;
     const { number, task } = job;
     if (isDiskFull(database.directory)) throw createDiskFullError(database.file);
-    // Children must not inherit the token, or debugger and coverage options.
-    const { ORDEAL_TOKEN: _token, NODE_OPTIONS: _options, NODE_V8_COVERAGE: _coverage, ...env } = process.env;
-    const child: RunningJob['child'] = new TaskProcess('service-job.mjs', {
-      nodeFlags: [`--max-old-space-size=${HEAP_MB_MAX[laneOf(task)]}`],
-      env: { ...env, ORDEAL_SERVICE_PID: String(process.pid) },
-    });
+    const child = createJobProcess(laneOf(task));
     const running: RunningJob = { child, stopReason: null, graceMs: computeGraceMs(task) };
     try {
       jobs.markRunning(
@@ -212,7 +219,7 @@ export class JobRunner {
     }
     this.#running.set(number, running);
     events.append('began', number, job.trial, { kind: task.kind });
-    const request = { store: database.directory, jobTag: formatJobTag(job), task, files: definitions.files };
+    const request = { store: database.directory, jobTag: formatJobTag(job), task, files: definitions.files, config };
     void child
       .run(request, computeTimeLimitMs(task, definitions), (event) => this.#onChildEvent(number, event))
       .then((end) => child.close().then(() => this.#onChildExit(number, running, end)));

@@ -36,15 +36,23 @@ export function laneOf(task: Task): Lane {
   return task.kind === 'trial' ? 'trials' : 'checks';
 }
 
+/** It is never queued: see backlog.ts. */
+interface BacklogTask {
+  readonly kind: 'backlog';
+  readonly updatesList: boolean;
+}
+
 /** The message with which the job runner starts a child process on a task. */
 export interface JobRequest {
   /** The results folder. */
   readonly store: string;
   /** A tag that is stored with the trial, so that a restarted service can find the trial of a job. */
   readonly jobTag: string;
-  readonly task: Task;
+  readonly task: Task | BacklogTask;
   /** User files that the service was started with. */
   readonly files: readonly UserFileRecord[];
+  /** The configuration file that the service was started with, unless it is the default. */
+  readonly config?: string | undefined;
 }
 
 /**

@@ -36,7 +36,7 @@ export function deleteTrials({ store, trials }: { store: string; trials: readonl
 }
 
 export function findOldTrials({ store, rule }: { store: string; rule: PruneRule }): PrunePlan {
-  return withDatabase(store, 'read', (database) => planPrune(database, rule, Date.now()));
+  return withReserve(store, () => withDatabase(store, 'write', (database) => planPrune(database, rule, Date.now())));
 }
 
 /** A trial's time series, for comparisons. It covers the first OPERATIONS_MAX operations. */

@@ -63,6 +63,14 @@ it('keeps the newest whole example of each failure, for which a planted bug is n
   expect(deletedBy(store, { lastExamples: true })).toEqual([excerpt, newest, older, other]);
 });
 
+it('stores the fingerprints that it derives', () => {
+  const store = newStore();
+  const trial = add(store, 50, 'broken');
+  expect(store.failures.listTrialsToLabel()).toEqual([trial]);
+  deletedBy(store);
+  expect(store.failures.listTrialsToLabel()).toEqual([]);
+});
+
 it('frees the space of rows, reports and node files at once, while the store is open elsewhere; a dry run frees nothing', async () => {
   const store = newStore();
   const old = add(store, 40, 'pass');

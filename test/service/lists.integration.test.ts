@@ -5,12 +5,14 @@ import { afterAll, beforeAll, expect, it } from 'vitest';
 import { packBundle, readBundle } from '../../history/bundle/bundle.ts';
 import { openNightlyRunLog } from '../../history/store/nightly-run-log.ts';
 import { DATABASE_FILE, openResultsDatabase } from '../../history/store/results-database.ts';
+import { WRITER_COLUMNS } from '../../history/store/stored-rows.ts';
 import { buildShrinkLinks } from '../../trial/shrunk.ts';
 import { loadTrialData } from '../../trial/trial-report.ts';
 import { ordeal } from '../cli/command.ts';
 import { ordealInProcess } from '../cli/in-process.ts';
 import { scratchDirectory } from '../history/scratch.ts';
 import { buildFailedItem, buildItem, buildNightlyRun } from '../series/nightly/records.ts';
+import { until } from '../until.ts';
 import { createScratchFolder, type Job, type RunningService, runService, stopAndRemove } from './running.ts';
 
 let service: RunningService;
@@ -26,9 +28,12 @@ beforeAll(async () => {
   const store = openResultsDatabase(directory, 'read');
   [shrunk = '', original = ''] = store.listTrials().map(({ id }) => id);
   store.close();
-  // The service gets the store as version 4 left it, without titles.
+  // The service gets the store as version 4 left it, without titles and records of failures.
   const db = new BetterSqlite(join(directory, DATABASE_FILE));
-  db.exec('DROP TABLE source_lines; ALTER TABLE trials DROP COLUMN anomaly; PRAGMA user_version = 4');
+  for (const column of ['anomaly', 'failure', 'is_listed']) db.exec(`ALTER TABLE trials DROP COLUMN ${column}`);
+  for (const column of ['is_listed', ...WRITER_COLUMNS.split(', ')])
+    db.exec(`ALTER TABLE nights DROP COLUMN ${column}`);
+  db.exec('DROP TABLE source_lines; DROP TABLE failures; PRAGMA user_version = 4');
   db.close();
   const nights = openNightlyRunLog(directory, 'write');
   const find = {
@@ -42,6 +47,7 @@ beforeAll(async () => {
   nights.save(buildNightlyRun(20, [buildItem({ system: 'etcd' })]));
   nights.close();
   service = await runService(directory);
+  await until(async () => (await service.api<{ complete: boolean }>('GET', '/failures')).json.complete, 'the records');
 });
 afterAll(() => stopAndRemove(service));
 
@@ -126,6 +132,9 @@ it('a violation is told while its trial runs, and ends the trial if the form ask
   const started = await service.ask('/start', { method: 'POST', body, redirect: 'manual' });
   const job = Number(/\d+/.exec(started.headers.get('location') ?? ''));
   expect(await service.ended(job)).toMatchObject({ state: 'done', outcome: 'violation' });
+  using store = openResultsDatabase(service.directory, 'read');
+  expect(store.failures.list()).toMatchObject([{ scope: 'planted' }]);
+  expect(store.failures.hasUnlabelledTrials()).toBe(false);
   let events = '';
   for await (const piece of (await service.ask(`/api/v1/events?job=${job}&after=0`)).body ?? []) {
     events += Buffer.from(piece).toString();

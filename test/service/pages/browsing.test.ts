@@ -5,6 +5,7 @@ import { openNightlyRunLog } from '../../../history/store/nightly-run-log.ts';
 import { openResultsDatabase } from '../../../history/store/results-database.ts';
 import { StoreError } from '../../../history/store/store-error.ts';
 import { TrialListing } from '../../../history/store/trial-listing.ts';
+import { labelTrial } from '../../../series/failure/label.ts';
 import { formatAge } from '../../../service/badge.ts';
 import { compareTrials } from '../../../service/compare.ts';
 import { NightlyRunCache } from '../../../service/nightly-runs.ts';
@@ -28,6 +29,8 @@ beforeAll(async () => {
       spec: { bugs: seed < 2 ? ['no-dedupe'] : [] },
     });
   trial = addTrial(store, 'broken', 'no port', { system: 'redis' });
+  for (const id of store.failures.listUnlistedTrials()) store.failures.markTrialListed(id);
+  for (const id of store.failures.listTrialsToLabel()) labelTrial(store, store.getTrial(id));
   store.close();
   const nights = openNightlyRunLog(store.directory, 'write');
   const fingerprint = { id: '0123456789ab', outcome: 'violation', ...titled('Stale read') } as const;

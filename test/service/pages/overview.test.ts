@@ -9,7 +9,7 @@ it('the overview lists each failed item once, with or without a fingerprint', as
   nights.save(
     buildNightlyRun(20, [
       buildItem(),
-      buildFailedItem('violation', 'lost'),
+      buildFailedItem('violation', 'dropped'),
       buildItem({ outcome: 'unknown', sentence: 'interrupted' }),
     ]),
   );
@@ -17,9 +17,9 @@ it('the overview lists each failed item once, with or without a fingerprint', as
   const service = await runService(directory);
   onTestFinished(() => stopAndRemove(service));
   const overview = await (await service.ask('/')).text();
-  expect(overview.match(/\b(lost|interrupted)\b/g)).toEqual(['lost', 'interrupted']);
+  expect(overview.match(/\b(dropped|interrupted)\b/g)).toEqual(['dropped', 'interrupted']);
   expect(overview).toMatch(/<h1>[^.<]*\.<\/h1>/);
-  expect(await (await service.ask('/nights')).text()).toMatch(/Lost \(raft\) <span[^>]*>open</);
+  expect(await (await service.ask('/nights')).text()).toMatch(/Dropped \(raft\)/);
 });
 
 it('the table of trends lists the latest 14 nightly runs, newest first', async () => {

@@ -7,7 +7,7 @@ import { openNightlyRunLog } from '../../../history/store/nightly-run-log.ts';
 import { lacks } from '../../needs.ts';
 import { follow, launchBrowser } from '../../reports/browser.ts';
 import { findLabelFaults, listLabels, RECORD_CANVAS_LABELS } from '../../reports/labels.ts';
-import { buildFailedItem, buildItem, buildNightlyRun } from '../../series/nightly/records.ts';
+import { buildFailedItem, buildItem, buildNightlyRun, buildReplays } from '../../series/nightly/records.ts';
 import { until } from '../../until.ts';
 import { fillResultsFolder } from '../many-trials.ts';
 import { startProxy } from '../proxy.ts';
@@ -38,8 +38,11 @@ beforeAll(async () => {
     const measures = { ...buildItem().measures, recoveryNs: (400 + 10 * day) * 1e6, p99Ns: (20 + (day % 3)) * 1e6 };
     nights.save(buildNightlyRun(day, [buildItem({ measures })]));
   }
-  nights.save(buildNightlyRun(19, [buildItem(), buildFailedItem('violation', 'an old one')]));
-  nights.save(buildNightlyRun(20, [buildItem(), buildFailedItem('violation', 'value 17 was lost on n2')]));
+  const old = buildFailedItem('violation', 'an old one');
+  nights.save(buildNightlyRun(19, [buildItem(), old]));
+  nights.save(
+    buildNightlyRun(20, [buildItem(), buildFailedItem('violation', 'value 17 was lost on n2')], buildReplays(old)),
+  );
   nights.close();
   service = await runService(directory);
   browser = await launchBrowser();
