@@ -1,4 +1,4 @@
-/** Resolves a TRIAL or FILE argument to a stored trial, a listed failure, a bundle, a spec, a regression or a history. */
+/** Resolves TRIAL or FILE to a stored trial, a listed failure, a bundle, a spec, a regression or a history. */
 
 import { existsSync, statSync } from 'node:fs';
 import { isBundle } from '../history/bundle/bundle.ts';

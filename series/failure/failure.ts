@@ -6,6 +6,7 @@
 import { z } from 'zod';
 import type { Reason } from '../../history/reasons/reason.ts';
 import { because, reasonsOf } from '../../history/reasons/reason.ts';
+import type { Fingerprint } from '../../history/store/nightly-run.ts';
 import { fingerprintSchema, nightlyItemSchema, nightlyRunSchema, rateSchema } from '../../history/store/nightly-run.ts';
 import type { TestedCode } from '../../reports/nightly/failure-history.ts';
 import { BRIEF_STEPS_MAX, formatShrunkSteps } from '../../reports/trial/script-steps.ts';
@@ -18,7 +19,7 @@ import type { Oracle } from '../../trial/verdict/oracle.ts';
 import { oracleOf, oracleOfAnomaly, oracleSchema } from '../../trial/verdict/oracle.ts';
 import type { EvidenceRule } from '../evidence.ts';
 import type { FailureSignature } from '../identity/compare.ts';
-import { dedupeIdentities } from '../identity/compare.ts';
+import { dedupeIdentities, listMatchingIds } from '../identity/compare.ts';
 import { examineTrial } from '../identity/examine.ts';
 import { fingerprintOfReason } from '../identity/fingerprint.ts';
 import { identitySchema } from '../identity/identity.ts';
@@ -73,6 +74,16 @@ export const signatureOf = ({ symptoms }: Failure) => ({
 export function toRecordedFailure(failure: Failure, spec: CompleteSpec) {
   const { methods, reached, rate } = failure;
   return { ...signatureOf(failure), methods, reached, rate, spec } satisfies RecordedFailure;
+}
+
+/** Gives a record that was made from a trial the id that a nightly run has listed. */
+export function withFingerprint<Record extends Pick<Failure, 'symptoms'> & Partial<Failure>>(
+  failure: Record,
+  fingerprint: Fingerprint,
+) {
+  if (failure.fingerprint?.id === fingerprint.id) return { ...failure, fingerprint };
+  const own = failure.symptoms.find((symptom) => listMatchingIds(symptom.fingerprint).includes(fingerprint.id));
+  return { ...failure, fingerprint, symptoms: [{ ...(own ?? (failure.symptoms[0] as FailureSymptom)), fingerprint }] };
 }
 
 const SENTENCE_CHARS_MAX = 2000;

@@ -14,10 +14,10 @@ import { isImportedHistory } from '../../trial/imported/history-source.ts';
 import { isReplTrial } from '../../trial/repl/record.ts';
 import type { WithDefinitions } from '../../trial/spec/definitions.ts';
 import type { CompleteSpec } from '../../trial/spec/schema.ts';
-import { isSameFailure, listMatchingIds } from '../identity/compare.ts';
+import { isSameFailure } from '../identity/compare.ts';
 import { planTries } from '../repro/certainty.ts';
-import type { Failure, FailureSymptom } from './failure.ts';
-import { codeSchema, signatureOf } from './failure.ts';
+import type { Failure } from './failure.ts';
+import { codeSchema, signatureOf, withFingerprint } from './failure.ts';
 import type { Listing } from './list.ts';
 import { FailureList } from './list.ts';
 import type { FailureSource } from './source.ts';
@@ -85,11 +85,8 @@ function listFailuresOfNights(database: ResultsDatabase): void {
       finding: { name, headline },
       stages: [],
     };
-    const own = record.symptoms.filter((symptom) => listMatchingIds(symptom.fingerprint).includes(fingerprint.id));
     for (const { run } of occurrences) {
-      const code = codeSchema.parse(run);
-      const [first = record.symptoms[0]] = own;
-      const failure = { ...record, fingerprint, symptoms: [{ ...(first as FailureSymptom), fingerprint }], code };
+      const failure = { ...withFingerprint(record, fingerprint), code: codeSchema.parse(run) };
       const stored = { trial: trial?.id ?? null, provenance: trial?.provenance ?? {}, spec: trial?.spec ?? { system } };
       list.add({ ...stored, failure, at: run.startedAt }, { ownerOf: () => findOwner(database.directory, run) });
     }

@@ -22,7 +22,7 @@ import { ordealVersion } from '../../runtime/compiled.ts';
 import { InputError } from '../../trial/input-error.ts';
 import { requireValidVerdict } from '../../trial/stored.ts';
 import type { Failure } from '../failure/failure.ts';
-import { codeSchema } from '../failure/failure.ts';
+import { codeSchema, withFingerprint } from '../failure/failure.ts';
 import { FailureList } from '../failure/list.ts';
 import { readFailureFile } from '../failure/load.ts';
 import { createCommandSource } from '../failure/source.ts';
@@ -180,7 +180,6 @@ export function importViolations(run: NightlyRun, paths: OutputPaths): NightlyRu
   using database = openResultsDatabase(paths.store, 'write');
   const source = createNightlySource(paths.store, run);
   updateFailureList(database, createCommandSource(paths.store));
-  const withCode = (failure: Failure): Failure => ({ ...failure, code: codeSchema.parse(run) });
   for (const item of new Set([...rankExamples(run.items), ...run.items])) {
     if (item.bundle === null) continue;
     const file = join(paths.out, item.bundle);
@@ -193,7 +192,7 @@ export function importViolations(run: NightlyRun, paths: OutputPaths): NightlyRu
       } else if (record !== null) {
         const { spec, ...failure } = record;
         const sighting = {
-          failure: withCode(failure),
+          failure: asInRun(failure, item, run),
           spec,
           trial: null,
           provenance: { storeKey: item.storeKey ?? null },
@@ -204,7 +203,7 @@ export function importViolations(run: NightlyRun, paths: OutputPaths): NightlyRu
       } else {
         const trial = database.getTrial(readBundle(file, database, requireValidVerdict));
         const failure = readTrialFailure(database, trial);
-        if (failure !== null) saveTrialFailure(database, trial.id, withCode(failure));
+        if (failure !== null) saveTrialFailure(database, trial.id, asInRun(failure, item, run));
         listTrial(database, trial, source);
         stored.set(item, trial.id);
       }
@@ -216,6 +215,11 @@ export function importViolations(run: NightlyRun, paths: OutputPaths): NightlyRu
   }
   const items = run.items.map((item) => ({ ...item, trial: stored.get(item) ?? item.trial }));
   return { ...run, items: [...items, ...problems] };
+}
+
+/** The run has named the failure, also if its bundle has no record. */
+function asInRun(failure: Failure, { fingerprint }: NightlyItem, run: NightlyRun): Failure {
+  return { ...(fingerprint ? withFingerprint(failure, fingerprint) : failure), code: codeSchema.parse(run) };
 }
 
 /** The merged index is two folders further up than the shard's was. */

@@ -5,6 +5,7 @@ import { rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { onTestFinished } from 'vitest';
+import { WRITER_COLUMNS } from '../../history/store/stored-rows.ts';
 
 export function scratchDirectory(): string {
   const directory = mkdtempSync(join(tmpdir(), 'ordeal-test-'));
@@ -12,3 +13,10 @@ export function scratchDirectory(): string {
   onTestFinished(() => rm(directory, { recursive: true, force: true, maxRetries: 10 }));
   return directory;
 }
+
+/** Takes a database back to version 7. */
+export const UNDO_VERSION_8 = [
+  'DROP TABLE failures',
+  ...['failure', 'is_listed'].map((column) => `ALTER TABLE trials DROP COLUMN ${column}`),
+  ...['is_listed', ...WRITER_COLUMNS.split(',')].map((column) => `ALTER TABLE nights DROP COLUMN ${column}`),
+].join(';');

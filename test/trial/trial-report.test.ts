@@ -16,6 +16,7 @@ import { formatCheckCommand } from '../../trial/imported/check-command-line.ts';
 import { collectProvenance } from '../../trial/provenance.ts';
 import { describeReproRate, sumReproRates } from '../../trial/repro-rate.ts';
 import { describeExpectedRecheck, loadTrialData } from '../../trial/trial-report.ts';
+import { UNDO_VERSION_8 } from '../history/scratch.ts';
 
 const SEEN_OF_NODES: Anomaly = {
   violation: 'invariant',
@@ -100,6 +101,7 @@ describe('the reproduction rate of a trial', () => {
     const id = await trialOf({ workload: 'register', spec: {} });
     const db = new BetterSqlite(store.file);
     db.exec('DROP TABLE repro_counts; ALTER TABLE trials DROP COLUMN history_digest');
+    db.exec(UNDO_VERSION_8);
     db.exec('DROP TABLE source_lines; ALTER TABLE trials DROP COLUMN anomaly');
     db.pragma('user_version = 2');
     db.close();

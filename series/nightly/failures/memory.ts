@@ -72,8 +72,10 @@ export function recallFailures(plan: NightlyPlan, options: RecallOptions): Failu
 /** The failures that keep this run from passing, unless it expects them. The list learns which it does expect. */
 export function claimOpenFailures(list: FailureList, store: string, run: RunSettings, code: TestedCode) {
   const owner = findOwner(store, run);
+  // A merge may run outside the project, where every configuration seems to be gone.
+  const inherits = !isOwnerGone(store, owner);
   const isOwn = ({ owners }: ListedFailure): boolean =>
-    owners.some((other) => isDeepStrictEqual(other, owner) || isOwnerGone(store, other));
+    owners.some((other) => isDeepStrictEqual(other, owner) || (inherits && isOwnerGone(store, other)));
   for (const listed of list.list().filter(isOwn)) {
     const until = run.expected?.find(({ failure }) => failure === listed.id)?.until;
     if (until !== listed.expectedUntil) list.setExpected(listed, until);

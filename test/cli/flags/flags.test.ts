@@ -49,6 +49,7 @@ const SHARED_FLAGS: { readonly [flag: string]: string } = {
   '--dry-run': 'prints what would be done, and does nothing',
   '--hold-time <duration>': 'how long a lease lasts',
   '--initial <json>': 'what the store held before a history began',
+  '--require-earlier': 'refuses to run without earlier nightly runs',
   '--json': 'prints JSON instead of text',
   '--verbose': 'prints all details, and more progress',
   '--quiet': 'prints no progress',

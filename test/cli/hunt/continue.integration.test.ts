@@ -17,6 +17,7 @@ import { planHunt } from '../../../series/hunt/processes/plan.ts';
 import type { SeedExecutor } from '../../../series/hunt/seed-executor.ts';
 import { runSeeds } from '../../../series/hunt/seeds.ts';
 import { summarizeWithoutVerdict } from '../../../series/summary.ts';
+import { UNDO_VERSION_8 } from '../../history/scratch.ts';
 import { sharedRunner } from '../../series/shared-runner.ts';
 import { COMMAND } from '../command.ts';
 import { ordealInProcess } from '../in-process.ts';
@@ -128,7 +129,9 @@ it('a target is its system, options, workload, model, promise and bugs, however 
 it('a store of version 5 remembers no hunt, and is upgraded by the first', () => {
   const store = join(folder, 'older');
   raiseNextSeed(store, 'target', 8);
-  new Database(join(store, 'ordeal.sqlite')).exec('DROP TABLE hunts; PRAGMA user_version = 5').close();
+  new Database(join(store, 'ordeal.sqlite'))
+    .exec(`${UNDO_VERSION_8}; DROP TABLE hunts; PRAGMA user_version = 5`)
+    .close();
   expect(readNextSeed(store, 'target')).toBeNull();
   expect(raiseNextSeed(store, 'target', 3)).toBe(3);
   expect(readNextSeed(store, 'target')).toBe(3);

@@ -4,7 +4,7 @@ import { expect, test } from 'vitest';
 import { openNightlyRunLog } from '../../../history/store/nightly-run-log.ts';
 import { DATABASE_FILE, openResultsDatabase } from '../../../history/store/results-database.ts';
 import { buildFailedItem, buildItem, buildNightlyRun } from '../../series/nightly/records.ts';
-import { scratchDirectory } from '../scratch.ts';
+import { scratchDirectory, UNDO_VERSION_8 } from '../scratch.ts';
 
 test('a night is updated in place, and listed oldest first', () => {
   const log = openNightlyRunLog(scratchDirectory(), 'write');
@@ -40,6 +40,7 @@ test('a store of version 1 is read without nights, and upgraded in place when it
   const directory = scratchDirectory();
   openResultsDatabase(directory, 'write').close();
   const db = new BetterSqlite(join(directory, DATABASE_FILE));
+  db.exec(UNDO_VERSION_8);
   db.exec('DROP TABLE nights; DROP TABLE repro_counts; ALTER TABLE trials DROP COLUMN history_digest');
   db.exec('DROP TABLE source_lines; ALTER TABLE trials DROP COLUMN anomaly');
   db.pragma('user_version = 1');
