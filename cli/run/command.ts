@@ -6,6 +6,7 @@
 import { Command } from 'commander';
 import { openResultsDatabase, type ResultsDatabase } from '../../history/store/results-database.ts';
 import { describeRerun } from '../../series/describe-failure.ts';
+import { createCommandSource, recordOwner } from '../../series/failure/source.ts';
 import { createSingleTrialOptions, type Runner } from '../../series/runner.ts';
 import { runSeries } from '../../series/series.ts';
 import type { RecordedTrial } from '../../series/summary.ts';
@@ -100,7 +101,7 @@ function allowFaults(args: readonly string[]): readonly string[] {
   return position >= 0 && args[position + 1] === 'none' ? args.toSpliced(position, 2) : args;
 }
 
-type TrialFlags = OutputFlags & Pick<RunFlags, 'failFast' | 'faults' | 'huntArgs'>;
+type TrialFlags = OutputFlags & Pick<RunFlags, 'failFast' | 'faults' | 'huntArgs' | 'config'>;
 
 /** Runs trials with a progress line and prints their verdicts, until one does not pass. Returns the exit code. */
 export function runAndPrint(specs: readonly CompleteSpec[], flags: TrialFlags): Promise<number> {
@@ -141,6 +142,7 @@ async function runAndPrintTrial(
     .record(spec, {
       ...createSingleTrialOptions(),
       ...options,
+      origin: recordOwner(createCommandSource(options.store.directory, flags.config), spec),
       failFast,
       warnsEarly: !quiet,
       onRerun: () =>

@@ -182,9 +182,12 @@ export function copyTrial(from: ResultsDatabase, trial: TrialRow, to: ResultsDat
   return id;
 }
 
-/** Strips file paths: an imported trial must not point at local files that the user never chose to run. */
+/**
+ * Strips file paths: an imported trial must not point at local files that the user never chose to run, or at a
+ * configuration that it is to block.
+ */
 function stripFilePaths(trial: TrialRow): TrialRow {
-  const { files, ...provenance } = trial.provenance;
+  const { files, owner: _, ...provenance } = trial.provenance;
   if (!Array.isArray(files)) return { ...trial, provenance };
   const filesWithoutPaths = files.map(({ role = null, name = null, sha256 = null }) => ({ role, name, sha256 }));
   return { ...trial, provenance: { ...provenance, files: filesWithoutPaths } };

@@ -80,6 +80,20 @@ export interface FailureSource {
   readonly expected?: ReadonlyMap<string, string> | undefined;
 }
 
+/**
+ * For the provenance of a trial that is listed only after its command. By then, the command may have been killed, and
+ * the configuration changed.
+ */
+export function recordOwner(source: FailureSource, spec: CompleteSpec): { readonly [name: string]: Json } {
+  const owner = source.ownerOf(subjectSchema.parse(spec), spec);
+  return owner === null ? {} : { owner: owner as Json };
+}
+
+export function withRecordedOwner(source: FailureSource, provenance: { readonly owner?: unknown }): FailureSource {
+  const { data: owner } = ownerSchema.safeParse(provenance.owner);
+  return owner ? { ...source, ownerOf: ({ hasOwnDeadline }) => (hasOwnDeadline ? null : owner) } : source;
+}
+
 /** For any command but a nightly run. `tested` replaces a trial's own settings, which a hunt may vary. */
 export function createCommandSource(directory: string, configFile?: string, tested?: HuntTarget): FailureSource {
   const { file, config } = openProject(configFile);

@@ -21,7 +21,7 @@ import { codeSchema, signatureOf } from './failure.ts';
 import type { Listing } from './list.ts';
 import { FailureList } from './list.ts';
 import type { FailureSource } from './source.ts';
-import { findOwner } from './source.ts';
+import { findOwner, withRecordedOwner } from './source.ts';
 import { readMeasuredRate, readTrialFailure, saveTrialFailure } from './stored.ts';
 import { hasFailedOn, readTestedCode } from './tested-code.ts';
 
@@ -53,7 +53,8 @@ export function listTrial(
     if (failure === null) return [];
     const spec = { ...(trial.spec as object), definitions } as CompleteSpec;
     const sighting = { failure, spec, trial: trial.id, provenance: trial.provenance, at: trial.startedAt };
-    const listings = canRunAgain(trial) ? new FailureList(database).add(sighting, source) : [];
+    const seenBy = withRecordedOwner(source, trial.provenance);
+    const listings = canRunAgain(trial) ? new FailureList(database).add(sighting, seenBy) : [];
     saveTrialFailure(database, trial.id, { ...failure, fingerprint: (listings[0]?.failure ?? failure).fingerprint });
     return listings;
   });
