@@ -34,7 +34,9 @@ vi.mock('../../../../cli/fatal-error.ts', async (original) => ({
 }));
 
 const FIRST_SEED = 1000 * Number(process.env.ORDEAL_TEST_SEED ?? 1);
-const SEEDS = Array.from({ length: seriesLength({ suite: 2, nightly: 40 }) }, (_, at) => FIRST_SEED + at);
+/** By default, the suite's two have a failure by hand, and a rare bug that outlives a renaming and its expectation. */
+const OFFSETS = seriesLength({ suite: [0, 4], nightly: [...Array(40).keys()] });
+const SEEDS = OFFSETS.map((offset) => FIRST_SEED + offset);
 
 beforeAll(() => {
   installMachine();
