@@ -98,6 +98,14 @@ export function buildHistoryResult(
   };
 }
 
+export const buildUnshrunkResult = (database: ResultsDatabase, id: string): Result => ({
+  headline: formatShrinkHeadline(
+    describeStoredResult(loadTrialData(database, id)),
+    describeTrialSystem(database.getTrial(id)),
+  ),
+  notes: [['trial', id]],
+});
+
 const formatShrinkHeadline = (sentence: string, system: string | null): string =>
   appendTestedSystem(`VIOLATION  ${sentence}`, system);
 

@@ -7,10 +7,12 @@
  */
 
 import type { Gap } from '../../history/gaps/gap.ts';
+import { saveReproCount } from '../../history/store/repro-counts.ts';
 import type { ResultsDatabase } from '../../history/store/results-database.ts';
 import type { TrialOutcome } from '../../history/trial-records.ts';
 import { pluralize } from '../../runtime/text.ts';
 import { fingerprintSoftware } from '../../trial/environment/software.ts';
+import { describeOracle } from '../../trial/verdict/oracle.ts';
 import { traitsOf } from '../../world/traits.ts';
 import { describeFailure } from '../describe-failure.ts';
 import { isFailure } from '../failure/failure.ts';
@@ -62,6 +64,11 @@ export async function checkEntry(
   const checked = { outcome, trial: decisiveRun?.stored ?? null, ...(differences.length > 0 && { differences }) };
   if (outcome === 'violation') {
     if (isPlanted) return { ...checked, outcome: 'pass', sentence: 'it is still caught' };
+    // Reruns of the new trial go by the entry's rate.
+    if (answer === 'recurs' && entry.rate && checked.trial) {
+      const labels = { other: 0, at: Date.now(), commit: null, oracle: describeOracle(entry.oracle) };
+      saveReproCount(store().directory, checked.trial.id, { ...entry.rate, ...labels });
+    }
     const result = answer === 'recurs' ? 'fails again' : 'fails in another way';
     const headline = `${name} ${result}, in ${stage}, seed ${decisiveRun?.seed}`;
     return {

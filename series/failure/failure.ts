@@ -35,6 +35,8 @@ const symptomSchema = z.object({
   oracle: oracleSchema,
   /** Without it, a rerun is compared by that check alone. */
   identity: identitySchema.optional(),
+  /** Only the shrunk trial shows it, as another form of the first symptom. */
+  isShrunk: z.boolean().optional(),
 });
 export type FailureSymptom = z.output<typeof symptomSchema>;
 

@@ -29,14 +29,23 @@ const isExcused = (symptom: Fingerprint, expected: ReadonlySet<string>): boolean
 export function splitFailure(failure: Failure, known: readonly KnownFailure[], expected: ReadonlySet<string>) {
   const { fingerprint: repeated, symptoms } = failure;
   const isRerun = repeated.id !== symptoms[0]?.fingerprint.id;
-  let ofWrongAnswers = isRerun && !repeated.standsAlone && !expected.has(repeated.id) ? repeated : undefined;
-  const owners = symptoms.map(({ fingerprint }, rank) => {
+  // The rerun of a loss may only be able to show that a write was missed.
+  const hasWrongAnswer = !repeated.standsAlone || !symptoms[0]?.fingerprint.standsAlone;
+  let ofWrongAnswers = isRerun && hasWrongAnswer && !expected.has(repeated.id) ? repeated : undefined;
+  let ofFirst: Fingerprint | undefined;
+  const findOwner = ({ fingerprint, isShrunk }: FailureSymptom, rank: number): Fingerprint => {
     if (isExcused(fingerprint, expected)) return fingerprint;
+    if (isShrunk && ofFirst && !expected.has(ofFirst.id)) return ofFirst;
     // A rerun keeps its failure's cause until an experiment shows another.
     if (rank === 0 && isRerun && fingerprint.possibleIds?.includes(repeated.id)) return repeated;
     if (fingerprint.standsAlone) return findAlike(fingerprint, known, expected);
     ofWrongAnswers ??= findAlike(fingerprint, known, expected);
     return ofWrongAnswers;
+  };
+  const owners = symptoms.map((symptom, rank) => {
+    const owner = findOwner(symptom, rank);
+    ofFirst ??= owner;
+    return owner;
   });
   const groups = Map.groupBy(symptoms.entries(), ([rank]) => owners[rank]?.id);
   return [...groups.values()].map((group) => {

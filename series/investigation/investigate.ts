@@ -114,7 +114,10 @@ function save(given: Find, options: SaveOptions): Find {
   const trial = trials.at(-1);
   // The id comes from the original: a shrunk trial may show another anomaly, and depends on the time that was left.
   // Without its stack, the same crash would be listed a second time, under another id.
-  const symptoms = [...original.symptoms, ...example.symptoms.filter(({ fingerprint }) => !fingerprint.isStackUnread)];
+  const ofExample = example.symptoms
+    .map((symptom, rank) => (rank > 0 && symptom.fingerprint.standsAlone ? symptom : { ...symptom, isShrunk: true }))
+    .filter(({ fingerprint }) => !fingerprint.isStackUnread);
+  const symptoms = [...original.symptoms, ...ofExample];
   const inherited = find.shrunk === null ? repeats?.rate : undefined;
   const failure: Failure = {
     ...example,

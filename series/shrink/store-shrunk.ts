@@ -55,7 +55,7 @@ export async function shrinkAndStore(
   const { store: database, runner, tally, sizeMax } = options;
   const { simulatesServers } = trialTraits(spec);
   const budgetMs = (simulatesServers ? SEARCH_SHARE : 1) * options.budgetMs;
-  const timeUp = abortAfter(budgetMs);
+  const timeUp = abortAfter(budgetMs, options.signal);
   const refuse = (problem: string): SimulatedShrinking => ({ simulated: null, problem });
   const original = originalId === null ? null : database.getTrial(originalId);
   const shrunk = await shrinkSpec(spec, {

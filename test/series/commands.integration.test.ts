@@ -19,7 +19,9 @@ import { COMMAND_LINES, listTrialsIn, useFailingProject } from './failing-projec
 const copyProject = useFailingProject();
 
 it.each(['hunt', 'repro', 'corpus', 'nightly'] as const)('%s passes once the store is mended', async (name) => {
-  await inProcessShellIn(copyProject('fine'))(COMMAND_LINES[name], 0);
+  // With the failure in its results folder, a nightly run would first need a hundred clean replays.
+  const store = name === 'nightly' ? ' --store own' : '';
+  await inProcessShellIn(copyProject('fine'))(COMMAND_LINES[name] + store, 0);
 });
 
 it('compare, isolation and trial() take the system, its options and the promise from ordeal.yaml', async ({

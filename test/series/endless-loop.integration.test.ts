@@ -40,7 +40,7 @@ describe.concurrent('a node that loops forever', () => {
     ];
     for (const [at, { code, out, err }] of (await Promise.all(lines.map(ordeal))).entries()) {
       expect({ code, out }, `${lines[at]}\n${err}`).toEqual({ code: 1, out: expect.stringMatching(FINDING) });
-      expect(out).toMatch(/seed \d+: |[/-]s\d+(-\d+)?\n/);
+      expect(out).toMatch(/seed \d+: |[/-]s\d+(-\d+)?\n|repro \S+\.ordeal\n/);
     }
   });
 

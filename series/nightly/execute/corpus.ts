@@ -8,7 +8,6 @@ import { encodeGaps } from '../../../history/gaps/gap.ts';
 import { because } from '../../../history/reasons/reason.ts';
 import { type CheckedEntry, checkEntry } from '../../corpus/check-entry.ts';
 import { createExcuseTest } from '../../failure/grouping.ts';
-import { isSameFailure } from '../../identity/compare.ts';
 import { fingerprintOfReason } from '../../identity/fingerprint.ts';
 import { buildBareResult, type ItemContext, type ItemResult } from '../item.ts';
 import type { CorpusItem } from '../plan-item.ts';
@@ -29,8 +28,7 @@ export async function runCorpusItem(item: CorpusItem, context: ItemContext): Pro
     sentence: `${headline ?? sentence.slice(0, 1000)}. ${result.sentence}`,
   });
   if (run !== undefined && !('problem' in regression)) {
-    const repeats = isSameFailure(run, regression) ? { rate: regression.rate } : undefined;
-    const fields = { spec: run.spec ?? regression.spec, run, repeats, stages: ['shrink', 'rate'] };
+    const fields = { spec: run.spec ?? regression.spec, run, stages: ['shrink', 'rate'] };
     return (await investigateItem(names, fields, { ...context, endsAt, studiesUntil: 0 })).results.map(prefix);
   }
   if (trial !== null) return [prefix(exportTrialResult(names, trial, context))];

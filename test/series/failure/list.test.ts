@@ -38,6 +38,16 @@ describe('the symptoms of a trial', () => {
     ]);
   });
 
+  it('stay with a loss if shrinking or a replay shows it only as a missed write', () => {
+    const loss = buildFingerprint('loss', { standsAlone: true });
+    const shrunk = buildFailure([loss, stale]);
+    const symptoms = shrunk.symptoms.map((symptom, rank) => ({ ...symptom, isShrunk: rank === 1 }));
+    const { see, listIds } = openList();
+    see({ ...shrunk, symptoms });
+    see(buildFailure([older], { fingerprint: loss }));
+    expect(listIds()).toEqual([loss.id]);
+  });
+
   it('are excused only by their own ids, also in the replay of an expected failure', async () => {
     await fc.assert(
       fc.property(someSymptoms, fc.boolean(), (symptoms, isReplay) => {

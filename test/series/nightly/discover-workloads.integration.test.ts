@@ -46,5 +46,5 @@ if (!fs.existsSync(mark)) throw fs.writeFileSync(mark, '');`;
     'ordeal.yaml': 'system: ./system.mjs\nmatrices: [{ faults: [[]], time: 300ms, seeds: 1 }]\nhunt: { share: 0 }\n',
   });
   await inProcessShellIn(root)('nightly --budget 1h --quiet', 4);
-  expect(read(root, 'ordeal-nightly/result.json')).toMatch(/hunt-\w+\/s0-planning/);
+  expect(read(root, 'ordeal-nightly/result.json')).toMatch(/"id": "hunt-\w+/);
 });

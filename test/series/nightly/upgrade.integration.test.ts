@@ -42,6 +42,7 @@ it('an open failure with a former id stays open, and its entry in the configurat
     `"id":"${id}"`,
     `"id":"${FORMER_ID}","formerIds":["${FORMER_ID}"]`,
   );
+  db.exec('DELETE FROM failures; UPDATE nights SET is_listed = 0');
   db.close();
 
   writeFileSync(workspace.config, configure([FORMER_ID]));
