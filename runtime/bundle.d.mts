@@ -15,3 +15,10 @@ export function ensureFreshBuild(root: string, cache: string, build: (directory:
 
 /** Compiles into a folder, together with the given dependencies. Returns the files that went into it. */
 export function buildBundle(directory: string, packages?: readonly string[]): string[];
+
+/** Adds the sources that `repro --debug` runs to a compiled folder, in SOURCE_FOLDER. */
+export function copyDebuggedSources(directory: string): void;
+
+export const SOURCE_FOLDER: string;
+/** By the name that a user imports. */
+export const LIBRARY_SOURCES: { readonly [specifier: string]: string };

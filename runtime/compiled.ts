@@ -19,6 +19,11 @@ export function compiledPath(file: string): string {
   return path.join(directory, file);
 }
 
+/** For sources that a compiled program has loaded, which must use the same build. */
+export function setCompiledDirectory(folder: string): void {
+  directory = folder;
+}
+
 /** The folder of the package or checkout, where its package.json is. */
 export function ordealDirectory(): string {
   for (let folder = moduleDirectory(); ; folder = path.dirname(folder)) {

@@ -1,12 +1,12 @@
-// Writes dist/ for the published package: the compiled program and the library's types. npm runs this before packing or
-// installing from a git URL. It also runs after `npm ci` in a checkout, where it does nothing, because commands compile
-// on demand.
+// Writes dist/ for the published package: the compiled program, the sources for a debugger, and the library's types. npm
+// runs this before packing or installing from a git URL. It also runs after `npm ci` in a checkout, where it does
+// nothing, because commands compile on demand.
 import { execFileSync } from 'node:child_process';
 import { readdirSync, readFileSync, rmSync } from 'node:fs';
 import { createRequire } from 'node:module';
 import { dirname, isAbsolute, join, resolve } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { buildBundle } from '../runtime/bundle.mjs';
+import { buildBundle, copyDebuggedSources } from '../runtime/bundle.mjs';
 import { canWrite } from '../runtime/writable-folder.mjs';
 
 // npm sets this variable when it packs or links a folder. Only packing sets it to the folder's path.
@@ -22,6 +22,7 @@ if (!canWrite(root)) {
 }
 rmSync(join(root, 'dist'), { recursive: true, force: true });
 buildBundle(join(root, 'dist'));
+copyDebuggedSources(join(root, 'dist'));
 const typescript = dirname(createRequire(import.meta.url).resolve('typescript/package.json'));
 execFileSync(process.execPath, [join(typescript, 'bin', 'tsc'), '--project', 'tsconfig.types.json'], {
   cwd: root,

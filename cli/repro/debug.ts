@@ -58,6 +58,7 @@ function formatStop(stop: Exclude<DebugNotice, { kind: 'warning' }>): string {
   const command = stop.kind === 'gdb' ? formatGdbCommand(stop) : `node inspect ${new URL(stop.url).host}`;
   return (
     `Stopped at ${escapeToOneLine(stop.place)}\n` +
+    (stop.kind === 'inspector' && stop.message !== undefined ? `  message   ${stop.message}\n` : '') +
     `  process   ${stop.pid}\n` +
     `  connect   ${command}\n` +
     (stop.kind === 'gdb' && findProgram('gdb') === null ? NO_GDB : '') +

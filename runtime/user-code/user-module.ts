@@ -4,7 +4,7 @@
  * when the first one is imported.
  */
 
-import { createRequire, registerHooks } from 'node:module';
+import { createRequire, type RegisterHooksOptions, registerHooks } from 'node:module';
 import path from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { compiledPath } from '../compiled.ts';
@@ -16,6 +16,13 @@ declare const importFromHost: ((url: string) => Promise<{ readonly [name: string
 
 /** Which loader hooks this thread has registered so far. */
 let registeredHooks: 'nothing' | 'JavaScript' | 'TypeScript' = 'nothing';
+
+let outermostHooks: RegisterHooksOptions | undefined;
+
+/** These hooks will run before ours and tsx's. */
+export function setOutermostHooks(hooks: RegisterHooksOptions): void {
+  outermostHooks = hooks;
+}
 
 export const isTypeScript = (file: string): boolean => /\.[cm]?tsx?$/.test(file);
 
@@ -59,4 +66,5 @@ function registerImportHooks(): void {
       return { ...resolved, format: isModule ? 'module' : 'commonjs-typescript' };
     },
   });
+  if (outermostHooks !== undefined) registerHooks(outermostHooks);
 }

@@ -2,14 +2,15 @@
  * Entry point of the process that replays a trial for `ordeal repro --debug`. It blocks for as long as the debugger
  * stops, so it has no time limit, and its parent handles Ctrl-C.
  *
- * It runs the trial twice. The rehearsal has no debugger. It yields the events and the proof of today's code, which may
- * have been rebuilt, and the environment in which that repeats the record.
+ * It first rehearses the trial without a debugger. That yields the events and the proof of today's code, which may have
+ * been rebuilt, and the environment in which that repeats the record.
  */
 
 import { serveTasks } from '../../runtime/process/serve-tasks.ts';
 import { InputError } from '../../trial/input-error.ts';
 import { type SimulatedTrial, simulateTrial } from '../../trial/simulate.ts';
 import { loadDefinitions } from '../../trial/spec/user-files.ts';
+import type { DebugStops } from '../../world/simulator/debug-stops.ts';
 import { planStop } from '../debug/plan-stop.ts';
 import type { DebugNotice, DebugResult, DebugTask } from '../debug/task.ts';
 import { summarizeTrial } from '../summary.ts';
@@ -26,11 +27,12 @@ async function replay(task: DebugTask, emit: (notice: DebugNotice) => void): Pro
   };
   if (rehearsal.verdict.outcome === 'broken' && rehearsal.traceHash !== task.recordedTrace) return summarize(rehearsal);
   let hasStopped = false;
-  const debug = planStop({ ...task, spec }, rehearsal, (notice) => {
+  const simulate = (debug: DebugStops) => simulateTrial(spec, { debug, preflight, inherited: rehearsal.inherited });
+  const stops = await planStop({ ...task, spec }, rehearsal, simulate, (notice) => {
     hasStopped ||= notice.kind !== 'warning';
     emit(notice);
   });
-  const debugged = await simulateTrial(spec, { debug, preflight, inherited: rehearsal.inherited });
+  const debugged = await simulate(stops);
   if (!hasStopped)
     throw new InputError('--debug: the replay ended before a node reached the stop; name an earlier event');
   return summarize(debugged);

@@ -56,7 +56,6 @@ export class ClientConnections {
     const { state } = this;
     state.watch?.onRespond?.(request, response);
     request.response = response;
-    if (this.isLost(request.connection, RESPONSE_LOSS)) return;
     const latency = scaleToRange(state.network.clientLatencyNs, this.draw(request.connection, RESPONSE_LATENCY));
     const answerArrivesAt = state.now + latency;
     const stopAtCall = state.parts.findDebugStop?.({
@@ -66,13 +65,9 @@ export class ClientConnections {
       request: request.request.id,
       answerArrivesAt,
     });
-    stopAtCall?.(this.sendAnswer);
-    this.sendAnswer(request, answerArrivesAt);
-  }
-
-  private sendAnswer(request: OpenRequest, arrivesAt: number): void {
-    // `repro --debug` stops here. The node's own code is further down the backtrace.
-    this.state.heap.push(arrivesAt, EVENT.response, request.node.index, request);
+    stopAtCall?.(undefined);
+    if (!this.isLost(request.connection, RESPONSE_LOSS))
+      state.heap.push(answerArrivesAt, EVENT.response, request.node.index, request);
   }
 
   /** A response reaches its client. */

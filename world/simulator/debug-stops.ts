@@ -24,6 +24,12 @@ export interface GdbStop {
   onStopped(process: StoppedProcess): void;
 }
 
+/** What makes a hosted node run. */
+export type NodeInput =
+  | { readonly kind: 'message'; readonly from: NodeId; readonly content: unknown }
+  | { readonly kind: 'request'; readonly content: unknown }
+  | { readonly kind: 'timer' | 'disk' };
+
 /** An event that a hosted node is about to handle, or in which it is about to answer a client. */
 export interface NodeDelivery {
   /** Counts all events of the world, from 1. */
@@ -32,11 +38,13 @@ export interface NodeDelivery {
   readonly node: NodeId;
   /** The id of a client's request, or null for another kind of event. */
   readonly request: number | null;
+  /** Set for an event. */
+  readonly input?: NodeInput;
   /** Set for an answer: when it will reach the client. */
   readonly answerArrivesAt?: number;
 }
 
-/** Gets the function that is about to handle an event or send an answer. */
+/** Gets the function that is about to handle an event, or undefined at an answer. */
 export type HandlerListener = (handler: unknown) => void;
 
 /**

@@ -10,6 +10,7 @@ import type { HostedNode, HostedStatus } from '../hosted-node.ts';
 import { addCrashCause } from '../lifecycle/crash-cause.ts';
 import type { Evidence } from '../world.ts';
 import type { ClientConnections } from './client-connections.ts';
+import type { NodeInput } from './debug-stops.ts';
 import type { CrashDamage, CrashKind } from './disk.ts';
 import type { MessageTransport, SimulatedMessage } from './message-transport.ts';
 import {
@@ -234,7 +235,8 @@ export class SimulatedLifecycle implements IncarnationContext {
   private offerToDebugger(node: SimulatedNode, hosted: HostedNode, kind: number, subject: NodeSubject): void {
     const { parts, events, now } = this.state;
     const request = kind === EVENT.request ? (subject as OpenRequest).request.id : null;
-    const listener = parts.findDebugStop?.({ event: events + 1, at: now, node: node.id, request });
+    const input = describeInput(kind, subject);
+    const listener = parts.findDebugStop?.({ event: events + 1, at: now, node: node.id, request, input });
     if (listener === undefined) return;
     if (hosted.beforeNextHandler) hosted.beforeNextHandler(listener);
     else if (kind === EVENT.request) listener(hosted.onRequest);
@@ -323,4 +325,11 @@ export class SimulatedLifecycle implements IncarnationContext {
   private notifyStartWaiters(node: SimulatedNode, evidence: Evidence): void {
     for (const waiter of node.startWaiters.splice(0)) this.state.after(0, () => waiter(evidence));
   }
+}
+
+function describeInput(kind: number, subject: NodeSubject): NodeInput {
+  if (kind === EVENT.request) return { kind: 'request', content: (subject as OpenRequest).request };
+  if (kind !== EVENT.message) return { kind: kind === EVENT.nodeTimer ? 'timer' : 'disk' };
+  const { from, frame } = subject as SimulatedMessage;
+  return { kind: 'message', from: from.id, content: frame.message ?? frame };
 }

@@ -24,8 +24,11 @@ export function startProgram(cwd: string, program: string, ...args: readonly str
   return { child, ended, awaitOutput };
 }
 
-export async function startStoppedReplay(folder: string, ...event: readonly string[]) {
-  const replay = startProgram(folder, process.execPath, COMMAND, 'repro', 'latest', '--debug', ...event);
+export const startStoppedReplay = (folder: string, ...event: readonly string[]) =>
+  startStoppedReplayOf(COMMAND, folder, ...event);
+
+export async function startStoppedReplayOf(ordeal: string, folder: string, ...event: readonly string[]) {
+  const replay = startProgram(folder, process.execPath, ordeal, 'repro', 'latest', '--debug', ...event);
   const notice = await replay.awaitOutput('Ctrl-C');
   const [, pid = '', command = ''] = /process +(\d+)\n +connect +(.*)/.exec(notice) ?? [];
   return { ...replay, notice, pid, command };
