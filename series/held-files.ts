@@ -5,11 +5,12 @@
  */
 
 import { createHash } from 'node:crypto';
-import { mkdtempSync, readdirSync, rmSync, statfsSync } from 'node:fs';
+import { rmSync, statfsSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { moveNodeFiles } from '../history/store/node-files.ts';
 import { sumFileBytes } from '../history/store/results-folder.ts';
+import { createTemporaryFolder } from '../runtime/temporary-folder.ts';
 import { BUNDLES_PER_SHAPE_MAX } from './tally.ts';
 
 interface HeldFiles {
@@ -28,7 +29,6 @@ interface HeldFiles {
 const BYTES_MAX = 4 * 2 ** 30;
 /** Most of the free space is left to running trials. */
 const SHARE_OF_FREE_SPACE = 0.25;
-const PREFIX = 'ordeal-failure-';
 
 /** By the digest of the failure's bundle, oldest first. */
 const held = new Map<string, HeldFiles>();
@@ -36,8 +36,7 @@ const keyOf = (bundle: string): string => createHash('sha256').update(bundle).di
 
 export async function holdFiles(owner: object, from: string, bundle: string, shape: string): Promise<void> {
   const bytes = await sumFileBytes(from, ['.']);
-  if (held.size === 0) removeOrphans();
-  const folder = join(mkdtempSync(join(tmpdir(), `${PREFIX}${process.pid}-`)), 'files');
+  const folder = join(createTemporaryFolder().path, 'files');
   const isEarly = [...held.values()].filter((entry) => entry.shape === shape).length < BUNDLES_PER_SHAPE_MAX;
   held.set(keyOf(bundle), { owner, folder, shape, bytes, isEarly });
   moveNodeFiles(from, folder);
@@ -86,18 +85,6 @@ function evictOverLimit(): void {
 function dropFiles(key: string, { folder }: HeldFiles): void {
   held.delete(key);
   removeFolder(dirname(folder));
-}
-
-/** Removes what a killed command has left. */
-function removeOrphans(): void {
-  for (const name of readdirSync(tmpdir()).filter((entry) => entry.startsWith(PREFIX))) {
-    try {
-      // A folder's name holds its owner's pid. Signal 0 only tests whether that process exists.
-      process.kill(Number.parseInt(name.slice(PREFIX.length), 10), 0);
-    } catch (error) {
-      if ((error as NodeJS.ErrnoException).code === 'ESRCH') removeFolder(join(tmpdir(), name));
-    }
-  }
 }
 
 function removeFolder(folder: string): void {

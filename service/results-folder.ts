@@ -3,12 +3,12 @@
  * writable, the service gets a temporary copy of its database, in read-only mode.
  */
 
-import { accessSync, constants, existsSync, mkdtempSync, rmSync, symlinkSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { accessSync, constants, existsSync, rmSync, symlinkSync } from 'node:fs';
 import { join } from 'node:path';
 import { DATABASE_FILE, openConnection, openResultsDatabase } from '../history/store/results-database.ts';
 import { StoreError } from '../history/store/store-error.ts';
 import { indexTrials } from '../history/store/trial-listing.ts';
+import { createTemporaryFolder } from '../runtime/temporary-folder.ts';
 import { listedTitle } from '../trial/trial-report.ts';
 import { lockResultsFolder } from './queue/service-lock.ts';
 
@@ -61,7 +61,7 @@ function isReadOnly(directory: string): boolean {
 }
 
 function createTemporaryCopy(directory: string): ServedFolder {
-  const copy = mkdtempSync(join(tmpdir(), 'ordeal-served-'));
+  const copy = createTemporaryFolder().path;
   const release = (): void => rmSync(copy, { recursive: true, force: true });
   try {
     const original = openConnection(join(directory, DATABASE_FILE), 'read');

@@ -4,22 +4,13 @@
  */
 
 import { createHash } from 'node:crypto';
-import {
-  closeSync,
-  existsSync,
-  mkdtempSync,
-  openSync,
-  readFileSync,
-  readSync,
-  renameSync,
-  rmSync,
-  writeFileSync,
-} from 'node:fs';
-import { tmpdir } from 'node:os';
+import { closeSync, existsSync, openSync, readFileSync, readSync, renameSync, rmSync, writeFileSync } from 'node:fs';
 import { dirname, join, resolve } from 'node:path';
 import { gunzipSync, gzipSync } from 'node:zlib';
+import { createTemporaryFolder } from '../../runtime/temporary-folder.ts';
 import { emptyBatch, pushOperation } from '../store/batch.ts';
 import { makeDirectory } from '../store/directory.ts';
+import { removeWhileOpen } from '../store/remove-while-open.ts';
 import { readReproCounts } from '../store/repro-counts.ts';
 import {
   buildDatabaseImage,
@@ -29,7 +20,6 @@ import {
 } from '../store/results-database.ts';
 import { isDiskFullError, StoreError } from '../store/store-error.ts';
 import type { TrialRow } from '../store/stored-trial.ts';
-import { removeWhileOpen } from '../store/temporary-folder.ts';
 import { verifyBundledDatabase } from './contents.ts';
 
 const MAGIC = 'ordeal-bundle 1 sha256 ';
@@ -201,7 +191,7 @@ function digestOf(bytes: Buffer): string {
 }
 
 function withTemporaryFolder<T>(work: (directory: string) => T): T {
-  const directory = mkdtempSync(join(tmpdir(), 'ordeal-bundle-'));
+  const directory = createTemporaryFolder().path;
   try {
     return work(directory);
   } finally {

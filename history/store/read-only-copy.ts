@@ -4,13 +4,13 @@
  * way, because reading must not change it.
  */
 
-import { chmodSync, constants, copyFileSync, existsSync, mkdtempSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { chmodSync, constants, copyFileSync, existsSync } from 'node:fs';
 import { basename, join } from 'node:path';
 import type { Database } from 'better-sqlite3';
+import { createTemporaryFolder } from '../../runtime/temporary-folder.ts';
+import { removeWhileOpen } from './remove-while-open.ts';
 import { upgradeSchema } from './schema.ts';
 import { openSqlite } from './sqlite.ts';
-import { removeWhileOpen } from './temporary-folder.ts';
 
 /** Whether SQLite failed because it could not write beside the database. */
 export function isReadOnlyError(error: unknown): boolean {
@@ -40,7 +40,7 @@ export function copyDatabase(file: string, directory: string): string {
 
 /** Opens a temporary copy of the database, which disappears when it is closed. */
 export function openTemporaryCopy(file: string): Database {
-  const directory = mkdtempSync(join(tmpdir(), 'ordeal-read-only-'));
+  const directory = createTemporaryFolder().path;
   let db: Database | undefined;
   try {
     db = openSqlite(copyDatabase(file, directory), { readonly: true });

@@ -5,6 +5,7 @@
 
 import { readFileSync } from 'node:fs';
 import { readMachineName } from '../../runtime/process/private-network.ts';
+import { processExists } from '../../runtime/process/process-exists.ts';
 
 export interface WriterIdentity {
   readonly host: string;
@@ -27,15 +28,6 @@ export function mayBeAlive(writer: WriterIdentity, heartbeatAt: number, now: num
   const startTime = readProcessStartTime(writer.pid);
   if (startTime !== null && writer.born !== null) return startTime === writer.born;
   return now - heartbeatAt < HEARTBEAT_TIMEOUT_MS;
-}
-
-function processExists(pid: number): boolean {
-  try {
-    process.kill(pid, 0);
-    return true;
-  } catch (error) {
-    return (error as NodeJS.ErrnoException).code === 'EPERM';
-  }
 }
 
 /**

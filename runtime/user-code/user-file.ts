@@ -2,11 +2,11 @@
 
 import { spawnSync } from 'node:child_process';
 import { createHash } from 'node:crypto';
-import { copyFileSync, existsSync, mkdtempSync, readFileSync, rmSync, statSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { copyFileSync, existsSync, readFileSync, statSync } from 'node:fs';
 import path from 'node:path';
 import { relativePath } from '../slashes.ts';
 import { formatFrameLocation, parseFrames } from '../stack.ts';
+import { createTemporaryFolder } from '../temporary-folder.ts';
 import { withTimeout } from '../with-timeout.ts';
 import { onForeignExit } from './foreign-exit.ts';
 import { importUserModule } from './user-module.ts';
@@ -78,19 +78,15 @@ function describeLoadError(error: unknown, file: string, folder: string): string
 
 /** Node reports the line of a syntax error only when that error terminates the process. */
 function locateSyntaxError(source: string): string | null {
-  const directory = mkdtempSync(path.join(tmpdir(), 'ordeal-syntax-'));
-  try {
-    const copy = path.join(directory, 'copy.mjs');
-    for (const file of listFileAndImports(source)) {
-      copyFileSync(file, copy);
-      const { stderr } = spawnSync(process.execPath, ['--check', copy], { encoding: 'utf8' });
-      const [, line] = /copy\.mjs:(\d+)/.exec(stderr) ?? [];
-      if (line !== undefined) return `${relativePath(process.cwd(), file)}:${line}`;
-    }
-    return null;
-  } finally {
-    rmSync(directory, { recursive: true, force: true });
+  using folder = createTemporaryFolder();
+  const copy = path.join(folder.path, 'copy.mjs');
+  for (const file of listFileAndImports(source)) {
+    copyFileSync(file, copy);
+    const { stderr } = spawnSync(process.execPath, ['--check', copy], { encoding: 'utf8' });
+    const [, line] = /copy\.mjs:(\d+)/.exec(stderr) ?? [];
+    if (line !== undefined) return `${relativePath(process.cwd(), file)}:${line}`;
   }
+  return null;
 }
 
 /** Prefixes the error's message with its location in the user's files, and returns the error for rethrowing. */

@@ -4,16 +4,15 @@
  * not stall another's clients. A trial with `network: namespaces` gets a new child, in namespaces of its own.
  */
 
-import { randomBytes } from 'node:crypto';
+import { chmodSync } from 'node:fs';
 import { rm } from 'node:fs/promises';
-import { tmpdir } from 'node:os';
-import { join } from 'node:path';
 import { packBundle } from '../../history/bundle/bundle.ts';
 import { because, type Reason } from '../../history/reasons/reason.ts';
 import { nodeFilesOf } from '../../history/store/node-files.ts';
 import { openResultsDatabase, type ResultsDatabase } from '../../history/store/results-database.ts';
 import { planPrivateNetwork } from '../../runtime/process/private-network.ts';
 import { TaskProcess } from '../../runtime/process/task-process.ts';
+import { createTemporaryFolder } from '../../runtime/temporary-folder.ts';
 import { InputError } from '../../trial/input-error.ts';
 import { projectRoot } from '../../trial/project/root.ts';
 import { filesOf } from '../../trial/spec/definitions.ts';
@@ -62,7 +61,9 @@ export class TrialProcessPool {
   async run(spec: CompleteSpec, limitMs: number, options: ChildRunOptions): Promise<TrialSummary> {
     requireNetworkSupport(spec);
     if (options.store !== undefined) return this.#runInDirectory(options.store.directory, spec, limitMs, options);
-    const scratch = join(tmpdir(), `ordeal-trial-${randomBytes(6).toString('hex')}`);
+    const scratch = createTemporaryFolder().path;
+    // A server may run as a user of its own.
+    chmodSync(scratch, 0o755);
     let id = '';
     const onEvent = (event: TrialEvent): void => {
       if ('began' in event) id = event.began;

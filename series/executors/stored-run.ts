@@ -3,10 +3,9 @@
  * runner's child processes, or by a runner that is `inProcess`.
  */
 
-import { mkdtempSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
-import { join } from 'node:path';
+import { rmSync } from 'node:fs';
 import { openResultsDatabase, type ResultsDatabase } from '../../history/store/results-database.ts';
+import { createTemporaryFolder } from '../../runtime/temporary-folder.ts';
 import { digestAnswers } from '../../trial/determinism.ts';
 import type { ImageCache } from '../../trial/images/cache.ts';
 import type { RunOptions } from '../../trial/run.ts';
@@ -96,7 +95,7 @@ export async function runStored(
 
 /** Calls `use` with a temporary results database, and deletes it afterwards. */
 export async function withScratchDatabase<T>(use: (database: ResultsDatabase) => Promise<T>): Promise<T> {
-  const directory = mkdtempSync(join(tmpdir(), 'ordeal-trial-'));
+  const directory = createTemporaryFolder().path;
   try {
     const database = openResultsDatabase(directory, 'write');
     return await use(database).finally(() => database.close());

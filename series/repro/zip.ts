@@ -3,10 +3,10 @@
  * bundles are unpacked, as plain files in a temporary folder, so a link in the zip leads nowhere.
  */
 
-import { closeSync, createWriteStream, mkdirSync, mkdtempDisposableSync, openSync, readSync, statSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { closeSync, createWriteStream, mkdirSync, openSync, readSync, statSync } from 'node:fs';
 import path from 'node:path';
 import { pipeline } from 'node:stream/promises';
+import { createTemporaryFolder } from '../../runtime/temporary-folder.ts';
 import { InputError } from '../../trial/input-error.ts';
 import { PREVIOUS_RUN_FOLDER, RESULT_FILE } from '../night-result.ts';
 
@@ -21,7 +21,7 @@ const UNPACKED_BYTES_MAX = 2 ** 30;
 export async function withZipUnpacked<T>(reference: string, act: (unpacked: string) => Promise<T>): Promise<T> {
   const [, file = reference, inner] = /^(.*?\.zip)[/\\](.+)$/i.exec(reference) ?? [];
   if (!isZip(file)) return act(reference);
-  using folder = mkdtempDisposableSync(path.join(tmpdir(), 'ordeal-zip-'));
+  using folder = createTemporaryFolder();
   try {
     const names = await unpack(file, folder.path).catch((error: Error) => {
       throw new InputError(`cannot unpack ${file}: ${error.message}`);

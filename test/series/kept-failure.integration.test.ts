@@ -35,6 +35,8 @@ it("has its nodes' files and the system's name, and no path of this machine", as
   const definitions = await withFile(BUILT_IN_DEFINITIONS, 'system', './ordeal.yaml', join(root, 'ordeal.yaml'));
   const spec = parseSpec({ seed: 1, system: './ordeal.yaml', definitions, faults: [] });
   const store = openResultsDatabase(join(root, 'ordeal-data'), 'write');
+  const listOwnFolders = () => readdirSync(tmpdir()).filter((name) => name.includes(`-${process.pid}-`));
+  const foldersBefore = listOwnFolders();
   const { id, reportPath } = await withRunner({}, async (runner) => {
     const [kept] = await Promise.all([
       runner.run(spec, createSingleTrialOptions()),
@@ -43,12 +45,12 @@ it("has its nodes' files and the system's name, and no path of this machine", as
     return importTrialBundle(store, kept?.bundle ?? '', spec);
   });
   expect(read(store.directory, 'nodes', id, 'nodes/n1/wal')).toBe('torn');
-  expect(readdirSync(tmpdir()).filter((name) => name.startsWith(`ordeal-failure-${process.pid}-`))).toEqual([]);
+  expect(listOwnFolders().filter((name) => !foldersBefore.includes(name))).toEqual([]);
 
   const bundle = packBundle(store, id);
   for (const text of [read(reportPath ?? ''), gunzipSync(bundle.subarray(bundle.indexOf('\n') + 1)).toString()]) {
     expect(text.includes('cannot recover nodes/n1/wal')).toBe(true);
-    expect(text.match(new RegExp(`.{0,40}(${root}|ordeal-trial-).{0,40}`, 'g'))).toBeNull();
+    expect(text.match(new RegExp(`.{0,40}(${root}|ordeal-[0-9a-f]{6}-).{0,40}`, 'g'))).toBeNull();
   }
 
   expect(read(reportPath ?? '')).toMatch(/<title>[^<]*ledger/);

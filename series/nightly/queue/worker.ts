@@ -4,10 +4,10 @@
  * show that its checkers work).
  */
 
-import { chmodSync, mkdtempSync, readFileSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { chmodSync, readFileSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { z } from 'zod';
+import { createTemporaryFolder } from '../../../runtime/temporary-folder.ts';
 import { discoveredWorkloadsSchema } from '../../../trial/project/config.ts';
 import type { ProjectFlags } from '../../../trial/project/project.ts';
 import { configName } from '../../../trial/project/root.ts';
@@ -100,7 +100,7 @@ type SentResult = ItemResult & { readonly packed: string | undefined; readonly w
 async function runItem(item: PlanItem, definitions: Definitions, signal: AbortSignal): Promise<SentResult> {
   signal.throwIfAborted();
   const startedAt = performance.now();
-  const out = mkdtempSync(join(tmpdir(), 'ordeal-item-'));
+  const out = createTemporaryFolder().path;
   // A server may run as a user of its own.
   chmodSync(out, 0o755);
   try {

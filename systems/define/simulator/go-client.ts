@@ -5,9 +5,9 @@
 
 import { execFile } from 'node:child_process';
 import fs from 'node:fs';
-import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { promisify } from 'node:util';
+import { createTemporaryFolder } from '../../../runtime/temporary-folder.ts';
 import { type MachineView, VIRTUAL_PATHS } from '../../../world/simulator/servers/view.ts';
 import { resolvePrograms } from '../start-nodes.ts';
 import type { AnySystem, ClientProgram } from '../system.ts';
@@ -40,7 +40,7 @@ export async function prepareGoClient(
 
 async function compile(client: ClientProgram, files: readonly string[], folder: string): Promise<Buffer | null> {
   const env = { ...process.env, ...resolvePrograms(client, folder)[0]?.environment };
-  using scratch = fs.mkdtempDisposableSync(path.join(tmpdir(), 'ordeal-client-'));
+  using scratch = createTemporaryFolder();
   const output = path.join(scratch.path, 'client');
   try {
     // Without real paths, the program is the same in every folder.

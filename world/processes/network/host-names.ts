@@ -4,9 +4,9 @@
  */
 
 import { spawnSync } from 'node:child_process';
-import { chmodSync, existsSync, mkdtempDisposableSync, readFileSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { chmodSync, existsSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { createTemporaryFolder } from '../../../runtime/temporary-folder.ts';
 import { CLIENTS_HOST, listHostEntries, NSSWITCH_HOSTS } from '../../hosts.ts';
 import type { NodeId } from '../../world.ts';
 
@@ -46,7 +46,7 @@ function listIpv6Loopback(hostsFile: string): string[] {
 
 /** The mount keeps the new text alive after its temporary file is deleted. */
 function replaceFile(path: string, rewrite: (text: string) => string): void {
-  using folder = mkdtempDisposableSync(join(tmpdir(), 'ordeal-names-'));
+  using folder = createTemporaryFolder();
   const file = join(folder.path, 'file');
   writeFileSync(file, rewrite(readFileSync(path, 'utf8')));
   // Servers that root starts often switch to another user.

@@ -8,6 +8,7 @@ import path from 'node:path';
 import { digestOfSources, ensureCacheFolder, runCompiler, WARNINGS_AS_ERRORS } from '../../../runtime/c-compiler.ts';
 import { ordealDirectory } from '../../../runtime/compiled.ts';
 import { requirePlatformFeature } from '../../../runtime/platform.ts';
+import { createTemporaryFolder } from '../../../runtime/temporary-folder.ts';
 
 export interface TracerBinaries {
   readonly tracer: string;
@@ -55,7 +56,7 @@ const isComplete = (folder: string): boolean => Object.values(binariesIn(folder)
 
 /** Builds in a folder of its own, because several trials may do so at once. */
 function compileTracer(sources: readonly string[], folder: string, isSanitized: boolean): void {
-  using stagingFolder = fs.mkdtempDisposableSync(`${folder}-`);
+  using stagingFolder = createTemporaryFolder(path.dirname(folder));
   const staged = binariesIn(stagingFolder.path);
   const final = binariesIn(folder);
   const vdso = path.join(sourceFolder(), 'time/vdso.c');

@@ -2,17 +2,16 @@
 
 import fs from 'node:fs';
 import { tmpdir } from 'node:os';
-import path from 'node:path';
+import { createTemporaryFolder, MEMORY_FOLDER } from '../../../runtime/temporary-folder.ts';
 
 /** Files in memory are much quicker to replace, but Docker allows only 64 MB of them. */
-const MEMORY_FOLDER = '/dev/shm';
 const AMPLE_BYTES = 2 ** 30;
 
 /** Makes a folder in memory, unless that is short of space and the temporary folder has more. */
 export function createTracerFolder(needsExec = false): string {
   const fitsMemory = measureFreeBytes(MEMORY_FOLDER) > Math.min(AMPLE_BYTES, measureFreeBytes(tmpdir()));
   const parent = fitsMemory && !(needsExec && isMountedNoexec(MEMORY_FOLDER)) ? MEMORY_FOLDER : tmpdir();
-  return fs.mkdtempSync(path.resolve(parent, 'ordeal-'));
+  return createTemporaryFolder(parent).path;
 }
 
 /** Docker mounts /dev/shm with noexec, and servers unpack libraries into their /tmp. */

@@ -9,6 +9,7 @@ import path from 'node:path';
 import { cacheParent, digestOfSources, ensureCacheFolder, runCompiler } from '../../../../runtime/c-compiler.ts';
 import { ordealDirectory } from '../../../../runtime/compiled.ts';
 import { requirePlatformFeature } from '../../../../runtime/platform.ts';
+import { createTemporaryFolder } from '../../../../runtime/temporary-folder.ts';
 import { FakeClock } from './fake-clock.ts';
 
 const SELF_TEST_TIMEOUT_MS = 20_000;
@@ -42,7 +43,7 @@ const sourcePath = (name: string): string => path.join(ordealDirectory(), 'world
 
 /** Builds in a folder of its own, because several trials may do so at once. */
 function build(library: string): void {
-  using folder = fs.mkdtempDisposableSync(`${library}-`);
+  using folder = createTemporaryFolder(path.dirname(library));
   const draft = path.join(folder.path, 'shift.so');
   const program = path.join(folder.path, 'self-test');
   compile('shift.c', draft, '-shared', '-fPIC');
