@@ -27,6 +27,8 @@ export function findClosestName(name: string, available: readonly string[]): str
   let best: string | null = null;
   let bestDistance = 4;
   for (const candidate of available) {
+    // The distance is at least this, and computing it for a long text is slow.
+    if (Math.abs(name.length - candidate.length) >= bestDistance) continue;
     const distance = editDistance(name.toLowerCase(), candidate.toLowerCase());
     if (distance < bestDistance && distance * 2 < candidate.length) {
       best = candidate;

@@ -6,7 +6,7 @@
 import { createHash } from 'node:crypto';
 import { closeSync, existsSync, openSync, readFileSync, readSync, renameSync, rmSync, writeFileSync } from 'node:fs';
 import { dirname, join, resolve } from 'node:path';
-import { gunzipSync, gzipSync } from 'node:zlib';
+import { constants, gunzipSync, gzipSync } from 'node:zlib';
 import { createTemporaryFolder } from '../../runtime/temporary-folder.ts';
 import { emptyBatch, pushOperation } from '../store/batch.ts';
 import { makeDirectory } from '../store/directory.ts';
@@ -129,18 +129,27 @@ function withBundle<T>(source: BundleSource, work: (bundled: ResultsDatabase, tr
   if (digestOf(packed) !== bytes.subarray(MAGIC.length, HEADER_BYTES - 1).toString('latin1'))
     throw new StoreError('not-a-store', `${file} is damaged or truncated: its checksum does not match; copy it again`);
   return withTemporaryFolder((directory) => {
-    try {
-      writeFileSync(join(directory, DATABASE_FILE), gunzipSync(packed, { maxOutputLength: UNPACKED_BYTES_MAX }));
-    } catch (error) {
-      throw new StoreError(
-        isDiskFullError(error) ? 'full' : 'io',
-        `cannot unpack ${file}: ${error instanceof Error ? error.message : String(error)}`,
-      );
-    }
+    unpackDatabase(packed, join(directory, DATABASE_FILE), file);
     verifyBundledDatabase(join(directory, DATABASE_FILE), file);
     using bundled = openResultsDatabase(directory, 'write');
     return work(bundled, bundled.getTrial('latest'));
   });
+}
+
+/** gzip ends with its unpacked size. So a bundle is refused before any memory is taken, or gets just what it states. */
+function unpackDatabase(packed: Buffer, target: string, file: string): void {
+  const statedBytes = packed.length < 4 ? 0 : packed.readUInt32LE(packed.length - 4);
+  if (statedBytes > UNPACKED_BYTES_MAX)
+    throw new StoreError('io', `${file} unpacks to more than 1 GiB, which is the limit for a bundle`);
+  // With one chunk that has room to spare, zlib need not join several into a copy.
+  const options = { maxOutputLength: Math.max(statedBytes, 1), chunkSize: statedBytes + constants.Z_MIN_CHUNK };
+  try {
+    writeFileSync(target, gunzipSync(packed, options));
+  } catch (error) {
+    const { code, message } = error as NodeJS.ErrnoException;
+    const cause = code === 'ERR_BUFFER_TOO_LARGE' ? 'it holds more data than it states' : message;
+    throw new StoreError(isDiskFullError(error) ? 'full' : 'io', `cannot unpack ${file}: ${cause}`);
+  }
 }
 
 /** Copies a judged trial and all its records to another database. Returns its id there. */

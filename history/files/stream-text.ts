@@ -15,6 +15,20 @@ const UNPACKED_BYTES_MAX = 16 * 2 ** 30;
 export const streamText = (source: string | Chunks): AsyncIterable<Buffer> =>
   convertToUtf8(unpackIfGzip(typeof source === 'string' ? readChunks(source) : source));
 
+/** Reads no further than the limit, and keeps nothing in memory. False for a file that cannot be read that far. */
+export async function unpacksToMoreThan(path: string, bytesMax: number): Promise<boolean> {
+  let bytes = 0;
+  try {
+    for await (const chunk of unpackIfGzip(readChunks(path))) {
+      bytes += chunk.length;
+      if (bytes > bytesMax) return true;
+    }
+  } catch {
+    // The reader says what is wrong with the file.
+  }
+  return false;
+}
+
 async function* readChunks(path: string): AsyncGenerator<Buffer> {
   const file = openSync(path, 'r');
   const chunk = Buffer.allocUnsafe(CHUNK_BYTES);

@@ -104,7 +104,7 @@ function describeInput(input: NodeInput, operation: number | null): string {
       return operation === null ? 'a request' : `the request of operation ${operation}`;
     case 'timer':
       return 'a timer';
-    case 'disk':
+    case 'sync':
       return 'a completed disk write';
   }
 }

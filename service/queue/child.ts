@@ -4,6 +4,7 @@
  */
 
 import { join } from 'node:path';
+import { unpacksToMoreThan } from '../../history/files/stream-text.ts';
 import { openResultsDatabase, type ResultsDatabase } from '../../history/store/results-database.ts';
 import { isDiskFullError } from '../../history/store/store-error.ts';
 import type { TrialOutcome } from '../../history/trial-records.ts';
@@ -11,6 +12,7 @@ import { serveTasks } from '../../runtime/process/serve-tasks.ts';
 import { createSingleTrialOptions, withRunner } from '../../series/runner.ts';
 import type { TrialEvent } from '../../series/summary.ts';
 import { importHistory } from '../../trial/imported/import-history.ts';
+import { InputError } from '../../trial/input-error.ts';
 import { parseSpec } from '../../trial/spec/spec.ts';
 import { loadDefinitions } from '../../trial/spec/user-files.ts';
 import { writeReport } from '../../trial/trial-report.ts';
@@ -21,6 +23,8 @@ import type { JobRequest, TaskResult } from './tasks.ts';
 
 /** Minimum interval between progress messages. */
 const PROGRESS_EVERY_MS = 1000;
+/** This leaves over 500 bytes for each of the million operations that an uploaded history may have. */
+const UNPACKED_MIB_MAX = 512;
 
 type EmitEvent = (event: TrialEvent) => void;
 
@@ -81,12 +85,12 @@ async function runTask(
     }
     case 'check': {
       const { kind: _kind, notes: _notes, upload, ...importOptions } = task;
-      const trial = await importHistory(
-        database,
-        join(database.directory, UPLOADS_FOLDER, upload),
-        { ...importOptions, definitions },
-        jobTag,
-      );
+      const path = join(database.directory, UPLOADS_FOLDER, upload);
+      if (await unpacksToMoreThan(path, UNPACKED_MIB_MAX * 2 ** 20))
+        throw new InputError(
+          `${task.name} unpacks to more than the ${UNPACKED_MIB_MAX} MiB that the service accepts: use \`ordeal check\``,
+        );
+      const trial = await importHistory(database, path, { ...importOptions, definitions }, jobTag);
       emitBegan(trial.id);
       return finishWithReport(trial.id, trial.outcome);
     }

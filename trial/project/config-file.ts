@@ -2,9 +2,8 @@
 
 import { statSync } from 'node:fs';
 import path from 'node:path';
-import { parseDocument } from 'yaml';
 import { type Config, configSchema } from './config.ts';
-import { isEmptyYaml, parseYaml, readYamlText } from './yaml-file.ts';
+import { isEmptyYaml, parseYaml, parseYamlDocument, readYamlText } from './yaml-file.ts';
 
 /** Throws InputError. */
 export function readConfig(file: string, text = readYamlText(file)): { config: Config; isEmpty: boolean } {
@@ -22,6 +21,6 @@ export function parseConfig(text: string, file: string): Config {
 
 /** Reads only `build`, from a configuration whose other keys need not be valid. */
 export function findBuildKey(text: string): string | undefined {
-  const build = parseDocument(text).get('build');
+  const build = parseYamlDocument(text).get('build');
   return typeof build === 'string' ? build : undefined;
 }

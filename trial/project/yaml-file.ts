@@ -1,13 +1,25 @@
 /** Reads a YAML file against a schema, and reports each problem with its line number and a suggested fix. */
 
 import { statSync } from 'node:fs';
-import { isMap, isScalar, LineCounter, parseDocument } from 'yaml';
+import {
+  type Document,
+  type ErrorCode,
+  isMap,
+  isScalar,
+  LineCounter,
+  type Node,
+  parseDocument,
+  visit,
+  YAMLParseError,
+} from 'yaml';
 import { z } from 'zod';
 import { readTextFile } from '../../runtime/text-file.ts';
 import { describeUnknownName, InputError } from '../input-error.ts';
 
 const FILE_BYTES_MAX = 1_000_000;
 const PROBLEMS_MAX = 10;
+/** The parser searches the document once for each alias. */
+const ALIASES_MAX = 2000;
 
 /** A command may read its configuration several times, but a pipe gives its text only once. */
 const streamedTexts = new Map<string, string>();
@@ -29,17 +41,38 @@ export function readYamlText(file: string): string {
   }
 }
 
+/** Finds repeated keys with a set, because the parser would compare each key with all the others. */
+export function parseYamlDocument(text: string, lineCounter = new LineCounter()): Document.Parsed {
+  const document = parseDocument(text, { lineCounter, prettyErrors: false, uniqueKeys: false });
+  if (document.errors.length > 0) return document;
+  const addError = ({ range }: Node, code: ErrorCode, message: string): void =>
+    void document.errors.push(new YAMLParseError([range?.[0] ?? 0, range?.[1] ?? 0], code, message));
+  let aliases = 0;
+  visit(document, {
+    Alias(_, alias) {
+      if (aliases++ === ALIASES_MAX) addError(alias, 'BAD_ALIAS', `more than ${ALIASES_MAX} aliases`);
+    },
+    Map(_, { items }) {
+      const seen = new Set<unknown>();
+      for (const key of items.map((pair) => pair.key).filter(isScalar)) {
+        if (seen.has(key.value)) addError(key, 'DUPLICATE_KEY', 'Map keys must be unique');
+        seen.add(key.value);
+      }
+    },
+  });
+  return document;
+}
+
 /** Whether valid YAML holds no value: only space, comments, `---`, null or the `$schema` for editors. */
 export function isEmptyYaml(text: string): boolean {
-  const value: object | null = parseDocument(text).toJS();
+  const value: object | null = parseYamlDocument(text).toJS();
   return value === null || Object.keys(value).join() === '$schema';
 }
 
 /** Throws an InputError with one line per problem, giving the file, line, field and fix. `file` is used only there. */
 export function parseYaml<T>(text: string, file: string, schema: z.ZodType<T>): T {
   const lines = new LineCounter();
-  // The parser's alias limit rejects "billion laughs" documents.
-  const document = parseDocument(text, { lineCounter: lines, prettyErrors: false, uniqueKeys: true });
+  const document = parseYamlDocument(text, lines);
   const [syntaxError] = document.errors;
   if (syntaxError !== undefined) {
     const { code, message, pos } = syntaxError;
@@ -50,6 +83,7 @@ export function parseYaml<T>(text: string, file: string, schema: z.ZodType<T>): 
   }
   let input: unknown;
   try {
+    // The alias limit rejects "billion laughs" documents.
     input = document.toJS({ maxAliasCount: 100 }) ?? {};
   } catch (error) {
     throw new InputError(`${file}: ${error instanceof Error ? error.message : String(error)}`);
@@ -70,27 +104,32 @@ export function parseYaml<T>(text: string, file: string, schema: z.ZodType<T>): 
     }
     return 1;
   };
-  const problems = parsed.error.issues.flatMap(narrowUnionIssue).flatMap((issue) => {
+  const describeIssue = (issue: z.core.$ZodIssue): string => {
     const where = issue.path.map(String).join('.');
     const formatProblem = (line: number, problem: string): string =>
       `${file}:${line}: ${where === '' ? '' : `${where}: `}${problem}`;
-    if (issue.code === 'unrecognized_keys')
-      return issue.keys.map((key) =>
-        formatProblem(lineOf(issue.path, key), describeUnknownName('key', key, allowedKeysAt(schema, issue.path))),
-      );
+    if (issue.code === 'unrecognized_keys') {
+      const [key = ''] = issue.keys;
+      return formatProblem(lineOf(issue.path, key), describeUnknownName('key', key, allowedKeysAt(schema, issue.path)));
+    }
     const scalar = document.getIn(issue.path, true);
     const isInBlock = issue.code === 'custom' && isScalar(scalar) && scalar.type === 'BLOCK_LITERAL';
     const line = lineOf(issue.path) + (isInBlock ? (issue.params?.line ?? 0) : 0);
     const value = valueAt(input, issue.path);
     if (value === null || (value === '' && issue.code === 'too_small'))
-      return [formatProblem(line, 'has no value: give it one, or remove it')];
+      return formatProblem(line, 'has no value: give it one, or remove it');
     if (issue.code === 'invalid_value')
-      return [formatProblem(line, describeUnknownName('value', String(value), issue.values.map(String)))];
-    return [formatProblem(line, issue.message)];
-  });
-  const more = problems.length > PROBLEMS_MAX ? `\n… and ${problems.length - PROBLEMS_MAX} more problems` : '';
-  throw new InputError(`${problems.slice(0, PROBLEMS_MAX).join('\n')}${more}`, true);
+      return formatProblem(line, describeUnknownName('value', String(value), issue.values.map(String)));
+    return formatProblem(line, issue.message);
+  };
+  const issues = parsed.error.issues.flatMap(narrowUnionIssue).flatMap(splitByKey);
+  const more = issues.length > PROBLEMS_MAX ? `\n… and ${issues.length - PROBLEMS_MAX} more problems` : '';
+  // Describing a problem is slow, so only those that are shown get a description.
+  throw new InputError(`${issues.slice(0, PROBLEMS_MAX).map(describeIssue).join('\n')}${more}`, true);
 }
+
+const splitByKey = (issue: z.core.$ZodIssue): z.core.$ZodIssue[] =>
+  issue.code === 'unrecognized_keys' ? issue.keys.map((key) => ({ ...issue, keys: [key] })) : [issue];
 
 function valueAt(input: unknown, path: readonly PropertyKey[]): unknown {
   return path.reduce<unknown>((parent, key) => (parent as Record<PropertyKey, unknown> | undefined)?.[key], input);

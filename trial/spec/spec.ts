@@ -38,6 +38,8 @@ import { faultNames, faultsOf, listRoleFaultNames } from './system-faults.ts';
 import { defaultLength, defaultRecoveryMs, drawTimedSchedule, givenRecoveryMs } from './timing.ts';
 import { trialTraits } from './traits.ts';
 
+const PROBLEMS_MAX = 20;
+
 export const NODES_MAX = 9;
 
 /** An operation on simulated servers costs milliseconds of processor time. */
@@ -276,7 +278,7 @@ function describeIssues(
   nameOf = (field: string): string => field,
   fields: readonly string[] = [],
 ): string {
-  const problems = error.issues.map((issue) => {
+  return describeFirst(error.issues, '; ', (issue) => {
     const [field, ...rest] = issue.path.map(String);
     const name = field === undefined ? [] : [nameOf(field)];
     // Omit the list index for a flag, because the user typed the list as one word. The message names the invalid
@@ -286,7 +288,12 @@ function describeIssues(
     const what = describeIssue(issue, field?.endsWith('Ms') ? ' ms' : '', field === undefined ? fields : []);
     return where === '' ? what : `${where}: ${what}`;
   });
-  return problems.join('; ');
+}
+
+/** A wrong file may have thousands of problems. */
+function describeFirst<T>(items: readonly T[], separator: string, describe: (item: T) => string): string {
+  const more = items.length > PROBLEMS_MAX ? ` and ${items.length - PROBLEMS_MAX} more` : '';
+  return items.slice(0, PROBLEMS_MAX).map(describe).join(separator) + more;
 }
 
 function describeIssue(issue: z.core.$ZodIssue, unit: string, fields: readonly string[]): string {
@@ -299,12 +306,12 @@ function describeIssue(issue: z.core.$ZodIssue, unit: string, fields: readonly s
 
 /** Suggests a field for each unknown name. Many fields are a flag's name and a unit: "rate" means "ratePerSecond". */
 export function describeUnknownFields(names: readonly string[], fields: readonly string[]): string {
-  const described = names.map((name) => {
+  const described = describeFirst(names, ', ', (name) => {
     const suggestion =
       fields.find((field) => name.length > 2 && field.startsWith(name)) ?? findClosestName(name.slice(0, 50), fields);
     return `"${name}"${suggestion === null ? '' : ` (did you mean "${suggestion}"?)`}`;
   });
-  return `unknown name ${described.join(', ')}`;
+  return `unknown name ${described}`;
 }
 
 /** Returns the names "n1", "n2", and so on. */

@@ -28,7 +28,7 @@ export interface GdbStop {
 export type NodeInput =
   | { readonly kind: 'message'; readonly from: NodeId; readonly content: unknown }
   | { readonly kind: 'request'; readonly content: unknown }
-  | { readonly kind: 'timer' | 'disk' };
+  | { readonly kind: 'timer' | 'sync' };
 
 /** An event that a hosted node is about to handle, or in which it is about to answer a client. */
 export interface NodeDelivery {

@@ -329,7 +329,7 @@ export class SimulatedLifecycle implements IncarnationContext {
 
 function describeInput(kind: number, subject: NodeSubject): NodeInput {
   if (kind === EVENT.request) return { kind: 'request', content: (subject as OpenRequest).request };
-  if (kind !== EVENT.message) return { kind: kind === EVENT.nodeTimer ? 'timer' : 'disk' };
+  if (kind !== EVENT.message) return { kind: kind === EVENT.nodeTimer ? 'timer' : 'sync' };
   const { from, frame } = subject as SimulatedMessage;
   return { kind: 'message', from: from.id, content: frame.message ?? frame };
 }

@@ -1,5 +1,7 @@
+import { createHash } from 'node:crypto';
 import { mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { gzipSync } from 'node:zlib';
 import { describe, expect, it } from 'vitest';
 import { isBundle, packBundle, readBundle, writeBundle } from '../../../history/bundle/bundle.ts';
 import { openResultsDatabase } from '../../../history/store/results-database.ts';
@@ -21,6 +23,18 @@ describe('a bundle', () => {
     expect(there.createTrial(trial, '..')).toBe(first);
     here.close();
     there.close();
+  });
+
+  it.each([
+    [2 ** 30 + 1, 'big unpacks to more than 1 GiB'],
+    [100, 'it holds more data than it states'],
+  ])('is not unpacked beyond the limit or the size that it states, here %i bytes', (statedBytes, message) => {
+    using database = openResultsDatabase(scratchDirectory(), 'write');
+    const packed = gzipSync(Buffer.alloc(2 ** 20));
+    packed.writeUInt32LE(statedBytes, packed.length - 4);
+    const header = `ordeal-bundle 1 sha256 ${createHash('sha256').update(packed).digest('hex')}\n`;
+    const bytes = Buffer.concat([Buffer.from(header), packed]);
+    expect(() => readBundle({ name: 'big', bytes }, database)).toThrow(message);
   });
 
   it('copies a complete trial to another store only once, and detects every kind of damage', async () => {

@@ -33,6 +33,15 @@ describe('the configuration of a night', () => {
     expect(said('canaries: [{ bug: no-dedupe, by: liveliness }]')).toMatch(/did you mean "liveness"/);
   });
 
+  it('describes only the first of thousands of problems, and refuses thousands of aliases', () => {
+    const repeat = (format: (at: number) => string) => Array.from({ length: 20_000 }, (_, at) => format(at)).join('\n');
+    const lines = said(repeat((at) => `k${at}: 1`)).split('\n');
+    expect(lines.slice(9)).toEqual([expect.stringContaining(':10: unknown key "k9"'), '… and 19990 more problems']);
+    expect(said(repeat((at) => `k${at}: [&a${at} 1, *a${at}]`))).toContain(
+      ':2001: invalid YAML: more than 2000 aliases',
+    );
+  });
+
   it('reports all problems at once, each with its line', () => {
     const lines = said('budget: soon\nhunt:\n  share: 7\n  time: 3\nmemory: 5\n').split('\n');
     expect(lines.map((line) => line.split(':')[1]).sort()).toEqual(['1', '3', '4', '5']);

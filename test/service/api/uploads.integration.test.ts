@@ -1,4 +1,5 @@
 import { join } from 'node:path';
+import { gzipSync } from 'node:zlib';
 import BetterSqlite from 'better-sqlite3';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { DATABASE_FILE, openResultsDatabase } from '../../../history/store/results-database.ts';
@@ -31,6 +32,18 @@ describe('the API for uploads', () => {
     const endedJob = await service.ended(misfit.job);
     expect(endedJob).toMatchObject({ state: 'failed', trial: null });
     expect(endedJob.error).toMatch(/^reg\.ndjson: line 1: operation 0 is called "write"; the model mutex knows/);
+  });
+
+  it('refuses a history that unpacks beyond the limit, before it parses any of it', async () => {
+    const bytes = Buffer.concat(Array(65).fill(gzipSync(Buffer.alloc(8 * 2 ** 20, 'no history\n'))));
+    const { json: job } = await call<Job>(
+      'checkHistory',
+      'POST',
+      '/checks?name=big.gz',
+      file(Uint8Array.from(bytes).buffer),
+    );
+    const error = expect.stringMatching(/^big\.gz unpacks to more than the 512 MiB/);
+    expect(await service.ended(job.job)).toMatchObject({ state: 'failed', trial: null, error });
   });
 
   it('shows on the page how an uploaded file was read', async () => {
