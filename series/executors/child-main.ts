@@ -4,7 +4,7 @@
  * trial in one file).
  */
 
-import { mkdirSync, rmSync } from 'node:fs';
+import { rmSync } from 'node:fs';
 import { packBundle } from '../../history/bundle/bundle.ts';
 import { because, reasonFor } from '../../history/reasons/reason.ts';
 import { MemoryRecorder } from '../../history/store/memory-recorder.ts';
@@ -89,7 +89,6 @@ serveTasks<ChildTask, TrialEvent, ChildResult>(
     const { directory, isScratch } = task;
     let trial: TrialSummary | undefined;
     try {
-      if (isScratch) mkdirSync(directory);
       if (task.hosts !== undefined) setUpHostNames(task.hosts);
       const spec = { ...task.spec, definitions: await loadDefinitions(task.files) };
       trial = await (task.onlyStart ? listMethods(spec, directory) : runTask(spec, task, signal, emit));

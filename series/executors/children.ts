@@ -7,7 +7,7 @@
 import { chmodSync } from 'node:fs';
 import { rm } from 'node:fs/promises';
 import { packBundle } from '../../history/bundle/bundle.ts';
-import { because, type Reason } from '../../history/reasons/reason.ts';
+import { because, type Reason, reasonFor } from '../../history/reasons/reason.ts';
 import { nodeFilesOf } from '../../history/store/node-files.ts';
 import { openResultsDatabase, type ResultsDatabase } from '../../history/store/results-database.ts';
 import { planPrivateNetwork } from '../../runtime/process/private-network.ts';
@@ -61,7 +61,12 @@ export class TrialProcessPool {
   async run(spec: CompleteSpec, limitMs: number, options: ChildRunOptions): Promise<TrialSummary> {
     requireNetworkSupport(spec);
     if (options.store !== undefined) return this.#runInDirectory(options.store.directory, spec, limitMs, options);
-    const scratch = createTemporaryFolder().path;
+    let scratch: string;
+    try {
+      scratch = createTemporaryFolder().path;
+    } catch (error) {
+      return summarizeWithoutVerdict(spec, 'broken', reasonFor(error));
+    }
     // A server may run as a user of its own.
     chmodSync(scratch, 0o755);
     let id = '';
