@@ -151,6 +151,7 @@ async function serve({ directory, readOnly, release }: ServedFolder, options: Se
     release();
   };
   try {
+    await background.waitUntilReady();
     await listen(server, options);
   } catch (error) {
     await close();

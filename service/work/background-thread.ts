@@ -17,8 +17,6 @@ import type { TrialSeries } from './background-tasks.ts';
 const WAITING_MAX = 16;
 const TASK_MS_MAX = 60_000;
 const HEAP_MB_MAX = 1024;
-/** An idle thread exits after this long, to free its memory. */
-const IDLE_MS = 60_000;
 /** Maximum entries per cache. */
 const CACHE_ENTRIES_MAX = 300;
 
@@ -33,13 +31,20 @@ export class BackgroundTasks {
     this.#resultsFolder = resultsFolder;
     this.#pool = new Piscina({
       filename: compiledPath('background-tasks.mjs'),
-      minThreads: 0,
+      // The thread stays, because loading its code takes several times as long as a usual task.
+      minThreads: 1,
       maxThreads: 1,
       maxQueue: WAITING_MAX,
-      idleTimeout: IDLE_MS,
+      // A thread that waits with Atomics collects no garbage, and would keep the memory of its largest task.
+      atomics: 'disabled',
       execArgv: [],
       resourceLimits: { maxOldGenerationSizeMb: HEAP_MB_MAX },
     }).on('error', ignoreLateReplies);
+  }
+
+  /** Resolves once the thread has loaded its code. */
+  async waitUntilReady(): Promise<void> {
+    await this.#run('doNothing', {});
   }
 
   async packBundle(trial: string): Promise<Uint8Array> {
