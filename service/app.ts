@@ -1,6 +1,6 @@
 /** The Express application: security checks first, then health checks, API, pages and error handling. */
 
-import express, { type ErrorRequestHandler, type Express, type RequestHandler, Router } from 'express';
+import express, { type ErrorRequestHandler, type Express, type Request, type RequestHandler, Router } from 'express';
 import { isDiskFullError, StoreError } from '../history/store/store-error.ts';
 import { escapeInvisible } from '../runtime/escape-invisible.ts';
 import { createEventRoutes, type EventStreams } from './api/events.ts';
@@ -15,10 +15,11 @@ import { type Assets, createAssets } from './assets.ts';
 import { createDiskFullProblem, requireRoom } from './full-disk.ts';
 import type { Metrics } from './metrics.ts';
 import type { ServiceOptions } from './options.ts';
+import type { Visitor } from './pages/layout.ts';
 import { renderProblemPage } from './pages/login-and-error.ts';
 import { createPageRouter, sendPage } from './pages/router.ts';
 import { Problem } from './problem.ts';
-import { createSecurityMiddleware, isMutation } from './security/middleware.ts';
+import { createSecurityMiddleware, isMutation, SESSION_PATHS } from './security/middleware.ts';
 import { Token } from './security/token.ts';
 import type { TrialService } from './trial-service.ts';
 
@@ -50,8 +51,10 @@ export function createApp({
   const app = express();
   app.disable('x-powered-by');
   app.set('etag', false);
-  // Lets pages hide unavailable actions.
-  app.locals.readOnly = readOnly;
+  app.locals.identifyVisitor = ({ headers }: Request): Visitor => ({
+    readOnly,
+    isLoggedIn: token?.isInHeaders(headers) ?? false,
+  });
   app.locals.listWarnings = listWarnings;
   app.use(metrics.observe, ...createSecurityMiddleware(options, token));
   if (readOnly) app.use(rejectMutations);
@@ -89,7 +92,7 @@ export function createApp({
 }
 
 const rejectMutations: RequestHandler = (request, _response, next) => {
-  if (isMutation(request) && request.path !== '/login')
+  if (isMutation(request) && !SESSION_PATHS.includes(request.path))
     throw new Problem(
       403,
       'read-only',

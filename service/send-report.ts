@@ -38,7 +38,7 @@ export async function sendReport(
   response.set({
     'Content-Security-Policy': SANDBOX_POLICY,
     'X-Frame-Options': 'SAMEORIGIN',
-    'Cache-Control': 'no-cache',
+    'Cache-Control': 'no-store',
   });
   response.type('text/html');
   if (bar !== null) {

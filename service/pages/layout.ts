@@ -12,6 +12,15 @@ export interface Page {
   /** Path of the navigation entry to highlight. */
   readonly navigationPath: string | null;
   readonly body: Markup;
+  /** The HTTP status of a page that reports a mistake. */
+  readonly status?: number | undefined;
+}
+
+/** Decides which controls a page shows. */
+export interface Visitor {
+  /** The results folder is read-only, so controls that would change it are hidden. */
+  readonly readOnly: boolean;
+  readonly isLoggedIn: boolean;
 }
 
 const NAVIGATION = [
@@ -30,7 +39,7 @@ const JOB_STARTING_PATHS = ['/start', '/upload'];
 /** The navigation bar, followed by `extraLinks`. */
 export function renderNavigation(
   currentPath: string | null,
-  readOnly: boolean,
+  { readOnly, isLoggedIn }: Visitor,
   icon: Markup | null,
   extraLinks: Markup | null = null,
 ): Markup {
@@ -38,7 +47,7 @@ export function renderNavigation(
   return html`<header class="bar"><nav aria-label="Pages"><a class="home" href="/">${icon}Ordeal</a><ul>${entries.map(
     ({ path, name }) =>
       html`<li>${path === currentPath ? html`<a href="${path}" aria-current="page">${name}</a>` : html`<a href="${path}">${name}</a>`}</li>`,
-  )}</ul>${extraLinks}</nav></header>`;
+  )}</ul>${extraLinks}${isLoggedIn ? html`<a class="logout" href="/logout">Log out</a>` : null}</nav></header>`;
 }
 
 /** Shown below the navigation bar. Null if there are none. */
@@ -47,8 +56,9 @@ export function renderWarnings(warnings: readonly string[]): Markup | null {
   return html`<aside class="service-warnings" aria-label="Warnings">${warnings.map((text) => html`<p><strong>Warning:</strong> ${text}.</p>`)}</aside>`;
 }
 
-/** Renders a whole page. `readOnly` hides controls that would change the results folder. */
-export function renderLayout(page: Page, assets: Assets, readOnly: boolean, warnings: Markup | null): string {
+/** Renders a whole page. */
+export function renderLayout(page: Page, assets: Assets, visitor: Visitor, warnings: Markup | null): string {
+  const { readOnly } = visitor;
   return html`<!doctype html>
 <html lang="en">
 <head>
@@ -62,7 +72,7 @@ export function renderLayout(page: Page, assets: Assets, readOnly: boolean, warn
 </head>
 <body class="service${readOnly ? ' read-only' : ''}">
 <a class="skip" href="#content">Skip to the content</a>
-${renderNavigation(page.navigationPath, readOnly, html`<img src="/assets/icon.svg" alt="" width="22" height="22">`)}
+${renderNavigation(page.navigationPath, visitor, html`<img src="/assets/icon.svg" alt="" width="22" height="22">`)}
 ${warnings}
 <main id="content">
 ${readOnly ? html`<p class="note">This results folder is read-only: it is shown as it was when the service started.</p>` : null}

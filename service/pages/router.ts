@@ -6,13 +6,14 @@ import { jobParams, trialParams } from '../api/schemas.ts';
 import type { Assets } from '../assets.ts';
 import { createValidationProblem, Problem } from '../problem.ts';
 import type { Job } from '../queue/jobs.ts';
-import type { Token } from '../security/token.ts';
+import { SESSION_PATHS } from '../security/middleware.ts';
+import { EXPIRED_COOKIE, type Token } from '../security/token.ts';
 import { sendReport } from '../send-report.ts';
 import type { TrialService } from '../trial-service.ts';
 import { renderComparePage } from './compare.ts';
 import { renderFailuresPage } from './failures.ts';
-import { type Page, renderLayout, renderWarnings } from './layout.ts';
-import { renderLoginPage } from './login-and-error.ts';
+import { type Page, renderLayout, renderWarnings, type Visitor } from './layout.ts';
+import { renderLoginPage, renderLogoutPage, sanitizeReturnPath } from './login-and-error.ts';
 import { renderNightlyRunPage, renderNightlyRunsPage } from './nightly-runs.ts';
 import { renderOverviewPage } from './overview.ts';
 import { renderJobPage, renderQueuePage } from './queue.ts';
@@ -42,7 +43,7 @@ export function createPageRouter(trialService: TrialService, assets: Assets, tok
   router.get('/trials/:trial', async (request, response) => {
     const id = parseTrialParam(request.params);
     if (!shouldShowReport(trialService, id)) return sendPage(response, await renderTrialPage(trialService, id), assets);
-    const bar = renderReportNavigation(trialService, id, response.app.locals.readOnly === true);
+    const bar = renderReportNavigation(trialService, id, identifyVisitor(response));
     await sendReport(
       response,
       trialService.parts.database.directory,
@@ -92,33 +93,31 @@ export function createPageRouter(trialService: TrialService, assets: Assets, tok
     response.redirect(303, '/trials');
   });
 
-  addPage('/login', ({ query }) => renderLoginPage(false, sanitizeReturnPath(query.to)));
+  if (token === null) {
+    router.all([...SESSION_PATHS], (_request, response) => response.redirect(303, '/'));
+    return router;
+  }
+  addPage('/login', ({ query }) => renderLoginPage(false, query.to));
   // The security middleware has parsed this form.
-  router.post('/login', (request, response) => {
-    const returnPath = sanitizeReturnPath(request.body?.to);
-    if (token === null) return response.redirect(303, '/');
-    if (!token.matches(request.body?.token)) {
-      response.status(401);
-      return sendPage(response, renderLoginPage(true, returnPath), assets);
-    }
-    response.set('Set-Cookie', token.sessionCookie);
-    response.redirect(303, returnPath);
+  router.post('/login', ({ body }, response) => {
+    if (!token.matches(body?.token)) return sendPage(response.status(401), renderLoginPage(true, body?.to), assets);
+    response.set('Set-Cookie', token.sessionCookie).redirect(303, sanitizeReturnPath(body.to));
   });
+  addPage('/logout', renderLogoutPage);
+  router.post('/logout', (_request, response) => response.set('Set-Cookie', EXPIRED_COOKIE).redirect(303, '/login'));
   return router;
-}
-
-/** The redirect target after login. Only local paths are allowed. */
-function sanitizeReturnPath(returnPath: unknown): string {
-  return typeof returnPath === 'string' && /^\/(?:[\w-][\w\-./?&=%+]*)?$/.test(returnPath) ? returnPath : '/';
 }
 
 export function sendPage(response: Response, page: Page, assets: Assets): void {
   response
+    .status(page.status ?? response.statusCode)
     .type('text/html')
-    .set('Cache-Control', 'no-cache')
-    .send(renderLayout(page, assets, response.app.locals.readOnly === true, renderCurrentWarnings(response)));
+    // Otherwise the Back button would show pages after a logout.
+    .set('Cache-Control', 'no-store')
+    .send(renderLayout(page, assets, identifyVisitor(response), renderCurrentWarnings(response)));
 }
 
+const identifyVisitor = ({ app, req }: Response): Visitor => app.locals.identifyVisitor(req);
 const renderCurrentWarnings = ({ app }: Response) => renderWarnings(app.locals.listWarnings());
 
 function parseTrialParam(params: unknown): string {

@@ -22,6 +22,7 @@ import {
   renderOutcome,
   renderTimestamp,
   renderTrialLink,
+  type Visitor,
 } from './layout.ts';
 
 const NOTES_SHOWN = 20;
@@ -33,12 +34,12 @@ export function shouldShowReport(trialService: TrialService, id: string): boolea
 }
 
 /** Renders the navigation bar above a report. The bar has no icon, because reports are not allowed to load images. */
-export function renderReportNavigation(trialService: TrialService, id: string, readOnly: boolean): Markup {
-  const manage = html`<a class="manage" href="/trials/${id}/manage">${readOnly ? 'Download' : 'Rerun, download …'}</a>`;
+export function renderReportNavigation(trialService: TrialService, id: string, visitor: Visitor): Markup {
+  const manage = html`<a class="manage" href="/trials/${id}/manage">${visitor.readOnly ? 'Download' : 'Rerun, download …'}</a>`;
   const nightlyRun = trialService.findNightlyRun(id);
   return renderNavigation(
     '/trials',
-    readOnly,
+    visitor,
     null,
     html`${nightlyRun && renderNightlyRunLink(nightlyRun.id)}${manage}`,
   );

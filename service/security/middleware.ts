@@ -8,8 +8,9 @@ import { Problem } from '../problem.ts';
 import { isAllowedHost } from './loopback.ts';
 import { findSessionCookie, type Token } from './token.ts';
 
+export const SESSION_PATHS: readonly string[] = ['/login', '/logout'];
 /** These paths need no token. The health checks are safe to expose because they reveal nothing. */
-const OPEN_PATHS: readonly string[] = ['/health', '/ready', '/login'];
+const OPEN_PATHS: readonly string[] = ['/health', '/ready', ...SESSION_PATHS];
 /** Exempt from rate limits, so that monitoring still works under load. */
 const HEALTH_CHECK_PATHS: readonly string[] = ['/health', '/ready'];
 const BADGE_PATH = '/api/v1/badge.svg';

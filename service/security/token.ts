@@ -6,6 +6,12 @@ const COOKIE = 'ordeal-session';
 /** A shorter token could be guessed. */
 export const TOKEN_CHARS_MIN = 16;
 
+const formatCookie = (value: string, seconds: number): string =>
+  `${COOKIE}=${value}; Path=/; HttpOnly; SameSite=Lax; Max-Age=${seconds}`;
+
+/** The Set-Cookie value that logs a browser out. */
+export const EXPIRED_COOKIE = formatCookie('', 0);
+
 export class Token {
   readonly #token: string;
   readonly #session: string;
@@ -25,8 +31,9 @@ export class Token {
     return cookie !== undefined && isEqualInConstantTime(cookie, this.#session);
   }
 
+  /** A token has no spaces, but copying one often adds some. */
   matches(candidate: unknown): boolean {
-    return typeof candidate === 'string' && isEqualInConstantTime(candidate, this.#token);
+    return typeof candidate === 'string' && isEqualInConstantTime(candidate.trim(), this.#token);
   }
 
   /**
@@ -34,7 +41,7 @@ export class Token {
    * work, but other sites' forms, frames and scripts send no cookie.
    */
   get sessionCookie(): string {
-    return `${COOKIE}=${this.#session}; Path=/; HttpOnly; SameSite=Lax; Max-Age=${30 * 86_400}`;
+    return formatCookie(this.#session, 30 * 86_400);
   }
 }
 

@@ -203,11 +203,12 @@ describe('the gate', () => {
 
   it('redirects after login to the requested page, never to another site', async () => {
     const asked = await service.ask('/trials?outcome=pass', { headers: { accept: 'text/html' } });
-    expect(await asked.text()).toContain('href="/login?to=%2Ftrials%3Foutcome%3Dpass"');
+    expect(await asked.text()).toContain('name="to" value="/trials?outcome=pass"');
     const form = await (await service.ask('/login?to=%2Ftrials%3Foutcome%3Dpass')).text();
     expect(form).toContain('name="to" value="/trials?outcome=pass"');
     for (const [to, leads] of [
       ['/trials?outcome=pass', '/trials?outcome=pass'],
+      ['/?utm_source=a:b', '/?utm_source=a:b'],
       ['//example.org', '/'],
       ['/\\example.org', '/'],
       ['https://example.org', '/'],
