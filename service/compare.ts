@@ -7,7 +7,10 @@ import { z } from 'zod';
 import { isRecord, type Json } from '../history/operation.ts';
 import type { TrialRow } from '../history/store/stored-trial.ts';
 import type { FaultRecord } from '../history/trial-records.ts';
+import { hasTimeUnit } from '../reports/times.ts';
 import type { HeadedSentence } from '../reports/trial/sentence/verdict.ts';
+import { buildImportFields } from '../reports/trial/trial-data.ts';
+import { historySourceOf, isImportedHistory } from '../trial/imported/history-source.ts';
 import { asVerdict } from '../trial/stored.ts';
 import type { TrialService } from './trial-service.ts';
 import type { TrialSeries } from './work/background-tasks.ts';
@@ -18,8 +21,10 @@ type Difference = z.output<typeof differenceSchema>;
 export interface ComparedTrial {
   readonly trial: TrialRow;
   readonly sentence: HeadedSentence | null;
-  readonly faults: readonly FaultRecord[];
-  readonly series: TrialSeries;
+  /** Null for an uploaded history, whose faults are not read. */
+  readonly faults: readonly FaultRecord[] | null;
+  /** Null for an uploaded history whose times have no unit. */
+  readonly series: TrialSeries | null;
 }
 
 export const measureSchema = z.strictObject({
@@ -35,7 +40,8 @@ export interface Comparison {
   readonly b: ComparedTrial;
   /** Fields of the specs that differ; the schedule is compared separately. */
   readonly spec: readonly Difference[];
-  readonly sameSchedule: boolean;
+  /** Null unless both have a schedule. */
+  readonly sameSchedule: boolean | null;
   readonly measures: readonly Measure[];
   /** How often each trial reached each rare state. */
   readonly marks: readonly Measure[];
@@ -45,11 +51,12 @@ export interface Comparison {
 export async function compareTrials(trialService: TrialService, a: string, b: string): Promise<Comparison> {
   const left = await loadComparedTrial(trialService, a);
   const right = await loadComparedTrial(trialService, b);
+  const schedules = [left, right].map(({ trial }) => serializeSchedule(trial.spec));
   return {
     a: left,
     b: right,
     spec: findDifferences(withoutSchedule(left.trial.spec), withoutSchedule(right.trial.spec)),
-    sameSchedule: serializeSchedule(left.trial.spec) === serializeSchedule(right.trial.spec),
+    sameSchedule: schedules.includes(null) ? null : schedules[0] === schedules[1],
     measures: buildMeasures(left, right),
     marks: compareCoverageCounters(left.trial, right.trial),
   };
@@ -59,8 +66,17 @@ async function loadComparedTrial(trialService: TrialService, id: string): Promis
   const { database, background } = trialService.parts;
   const trial = trialService.getTrial(id);
   const sentence = await trialService.describeVerdict(trial);
-  return { trial, sentence, faults: database.readFaults(id), series: await background.computeTrialSeries(trial) };
+  return {
+    trial,
+    sentence,
+    faults: isImportedHistory(trial) ? null : database.readFaults(id),
+    series: hasRealTimes(trial) ? await background.computeTrialSeries(trial) : null,
+  };
 }
+
+/** Whether the trial's times are nanoseconds. An uploaded history may have no times, or times without a unit. */
+export const hasRealTimes = (trial: TrialRow): boolean =>
+  hasTimeUnit(buildImportFields([], historySourceOf(trial)?.notation));
 
 function buildMeasures(a: ComparedTrial, b: ComparedTrial): Measure[] {
   const measure = (name: string, unit: Measure['unit'], read: (trial: ComparedTrial) => number | null): Measure => ({
@@ -73,7 +89,8 @@ function buildMeasures(a: ComparedTrial, b: ComparedTrial): Measure[] {
     (name: 'operations' | 'ok' | 'fail' | 'info' | 'keys' | 'overlappingPairs' | 'concurrencyMax' | 'ms') =>
     (side: ComparedTrial): number | null =>
       asVerdict(side.trial.verdict)?.statistics[name] ?? null;
-  const latency = (name: 'p50' | 'p95' | 'p99' | 'max') => (side: ComparedTrial) => side.series.overall?.[name] ?? null;
+  const latency = (name: 'p50' | 'p95' | 'p99' | 'max') => (side: ComparedTrial) =>
+    side.series?.overall?.[name] ?? null;
   return [
     measure('operations', 'count', statistic('operations')),
     measure('ok', 'count', statistic('ok')),
@@ -83,14 +100,18 @@ function buildMeasures(a: ComparedTrial, b: ComparedTrial): Measure[] {
     measure('latency of ok, p95', 'ns', latency('p95')),
     measure('latency of ok, p99', 'ns', latency('p99')),
     measure('latency of ok, max', 'ns', latency('max')),
-    measure('longest recovery', 'ns', ({ series }) => series.recoveryNs),
+    measure('longest recovery', 'ns', ({ series }) => series?.recoveryNs ?? null),
     measure('keys', 'count', statistic('keys')),
     measure('overlapping pairs', 'count', statistic('overlappingPairs')),
     measure('peak concurrency on one key', 'count', statistic('concurrencyMax')),
-    measure('faults', 'count', ({ faults }) => faults.length),
-    measure('faults that took effect', 'count', ({ faults }) => faults.filter(({ tookEffect }) => tookEffect).length),
+    measure('faults', 'count', ({ faults }) => faults?.length ?? null),
+    measure(
+      'faults that took effect',
+      'count',
+      ({ faults }) => faults?.filter(({ tookEffect }) => tookEffect).length ?? null,
+    ),
     measure('checker time', 'ms', statistic('ms')),
-    measure('duration', 'ns', ({ trial }) => trial.durationNs),
+    measure('duration', 'ns', ({ trial, series }) => series && trial.durationNs),
   ];
 }
 
@@ -123,9 +144,9 @@ function formatValue(value: Json): string {
  * The fault schedule as JSON. It leaves out the `recorded` fields that a rerun adds, so that a trial and its rerun
  * compare equal.
  */
-function serializeSchedule(spec: Json): string {
-  const schedule = isRecord(spec) ? (spec.schedule ?? null) : null;
-  return JSON.stringify(schedule, (name, value) => (name === 'recorded' ? undefined : value));
+function serializeSchedule(spec: Json): string | null {
+  if (!isRecord(spec) || !Array.isArray(spec.schedule)) return null;
+  return JSON.stringify(spec.schedule, (name, value) => (name === 'recorded' ? undefined : value));
 }
 
 function withoutSchedule(spec: Json): Json {

@@ -26,10 +26,7 @@ export const GAPS = {
     `not seen between the nodes: ${list}`,
     `check that they form one cluster; if they find each other by themselves, ${ADD_NAMESPACES}`,
   ],
-  'no-fault': (isImported: boolean) => [
-    'no fault was recorded',
-    isImported ? 'record a history under faults' : 'use --faults, with a command or hooks such as kill and restart',
-  ],
+  'no-fault': () => ['no fault was recorded', 'use --faults, with a command or hooks such as kill and restart'],
   'clients-keep-state': () => [
     'no aged store was crashed, because the clients failed once they had started again',
     'keep what the system file must remember in the store or in a file, and not in a variable',

@@ -46,7 +46,7 @@ export function listHuntGaps(
   const planned = [
     ...ofTrials,
     tally.peersConnected === false && expecting('links', ['a connection']),
-    choosesFaults && listPlannedFaults(main).length === 0 && createGap('no-fault', false),
+    choosesFaults && listPlannedFaults(main).length === 0 && createGap('no-fault'),
     expecting('effects', tally.idleFaults),
     expecting(
       'faults',

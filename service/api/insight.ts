@@ -69,7 +69,7 @@ export function createInsightRoutes(trialService: TrialService): AnyRoute[] {
             a: comparedSchema,
             b: comparedSchema,
             spec: z.array(differenceSchema),
-            sameSchedule: z.boolean(),
+            sameSchedule: z.boolean().nullable().meta({ description: 'Null unless both have a schedule of faults.' }),
             measures: z.array(measureSchema),
             marks: z.array(measureSchema),
           }),
@@ -205,6 +205,6 @@ function toComparedJson({ trial, sentence, faults }: ComparedTrial): z.output<ty
     id: trial.id,
     outcome: trial.outcome,
     sentence: sentence?.whole ?? null,
-    faults: faults.slice(0, FAULTS_MAX).map(toFaultJson),
+    faults: (faults ?? []).slice(0, FAULTS_MAX).map(toFaultJson),
   };
 }

@@ -27,7 +27,7 @@ interface Trend {
 }
 
 interface ComparedSeries {
-  readonly id: string;
+  readonly name: string;
   readonly binNs: number;
   readonly ok: readonly number[];
   readonly p99: readonly (number | null)[];
@@ -126,7 +126,7 @@ export function drawComparison(): void {
         type: 'line',
         data: {
           datasets: trials.map((trial, i) => ({
-            label: i === 0 ? 'A' : 'B',
+            label: trial.name,
             data: toPoints(trial),
             borderColor: colours[i] ?? palette.ink,
             // Keeps the lines distinguishable without colour.

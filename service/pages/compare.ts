@@ -6,7 +6,7 @@ import { escapeScriptJson, html, type Markup } from '../../reports/escape.ts';
 import { formatTrendValue } from '../../reports/nightly/trends.ts';
 import { renderList, renderParagraph, renderSection, renderTable } from '../../reports/parts.ts';
 import { formatTime } from '../../reports/times.ts';
-import { pluralize, truncate } from '../../runtime/text.ts';
+import { joinWithAnd, pluralize, truncate } from '../../runtime/text.ts';
 import { toFaultJson, trialParams } from '../api/schemas.ts';
 import { type ComparedTrial, compareTrials, type Measure } from '../compare.ts';
 import { createValidationProblem } from '../problem.ts';
@@ -54,12 +54,11 @@ async function renderComparedTrials(trialService: TrialService, left: string, ri
     measures,
     marks: coverageCounters,
   } = await compareTrials(trialService, left, right);
-  const chartData = [a, b].map(({ trial, series }) => ({
-    id: trial.id,
-    binNs: series.binNs,
-    ok: series.ok,
-    p99: series.p99,
-  }));
+  const sides = Object.entries({ A: a, B: b });
+  const chartData = sides.flatMap(([name, { series }]) =>
+    series === null ? [] : { name, binNs: series.binNs, ok: series.ok, p99: series.p99 },
+  );
+  const untimed = sides.flatMap(([name, { series }]) => (series === null ? name : []));
   const differences = specDifferences.map(({ field, a: x, b: y }) => [html`<code>${field}</code>`, x, y]);
   const charts = [
     renderChartFigure('ok answers per second', html`data-compare="rate"`, 'ok answers per second, A and B'),
@@ -77,11 +76,20 @@ async function renderComparedTrials(trialService: TrialService, left: string, ri
         : renderTable('Differences between the specs', [{ title: 'field', kind: 'head' }, 'A', 'B'], differences),
     ),
     renderSection('Latency and rate', [
-      html`<div class="charts js-only">${charts}</div><script type="application/json" id="compare-data">${escapeScriptJson(chartData)}</script>`,
+      untimed.length === 0
+        ? null
+        : renderParagraph(
+            `Rates and latencies are unknown for ${joinWithAnd(untimed)}: the upload has no unit of time.`,
+          ),
+      chartData.length === 0
+        ? null
+        : html`<div class="charts js-only">${charts}</div><script type="application/json" id="compare-data">${escapeScriptJson(chartData)}</script>`,
       renderMeasureTable('Numbers', measures),
     ]),
     renderSection('Schedule', [
-      renderParagraph(sameSchedule ? 'Both had the same schedule of faults.' : 'The schedules of faults differ.'),
+      sameSchedule === null
+        ? null
+        : renderParagraph(sameSchedule ? 'Both had the same schedule of faults.' : 'The schedules of faults differ.'),
       html`<div class="pair">${renderFaultList('A', a.faults)}${renderFaultList('B', b.faults)}</div>`,
     ]),
     coverageCounters.length === 0
@@ -97,7 +105,9 @@ function renderVerdictCard(name: string, { trial, sentence }: ComparedTrial): Ma
 ${renderParagraph(renderTrialLink(trial.id))}${renderParagraph(sentence === null ? 'Not judged.' : truncate(sentence.body, 400))}</section>`;
 }
 
-function renderFaultList(name: string, faults: readonly FaultRecord[]): Markup {
+function renderFaultList(name: string, faults: readonly FaultRecord[] | null): Markup {
+  if (faults === null)
+    return html`<div><h3>${name}: unknown</h3><p>Faults are not read from an uploaded history.</p></div>`;
   const lines = faults.slice(0, FAULTS_SHOWN).map((fault) => {
     const { summary, tookEffect } = toFaultJson(fault);
     return html`<code>${formatTime(fault.startedAt)}</code> ${truncate(summary, 120)}${tookEffect ? '' : ' (no effect seen)'}`;
@@ -112,11 +122,13 @@ function renderMeasureTable(label: string, measures: readonly Measure[]): Markup
       { title: label.toLowerCase(), kind: 'head' },
       ...['A', 'B', 'B to A'].map((title) => ({ title, kind: 'number' }) as const),
     ],
-    measures.map(({ name, unit, a, b }) => [
-      name,
-      formatTrendValue(unit, a),
-      formatTrendValue(unit, b),
-      a === null || b === null || a === 0 ? '–' : `×${(b / a).toFixed(2)}`,
-    ]),
+    measures
+      .filter(({ a, b }) => a !== null || b !== null)
+      .map(({ name, unit, a, b }) => [
+        name,
+        formatTrendValue(unit, a),
+        formatTrendValue(unit, b),
+        a === null || b === null || a === 0 ? '–' : `×${(b / a).toFixed(2)}`,
+      ]),
   );
 }

@@ -9,6 +9,7 @@ import { truncate } from '../../runtime/text.ts';
 import { historySourceOf, isImportedHistory } from '../../trial/imported/history-source.ts';
 import { isReplTrial } from '../../trial/repl/record.ts';
 import { toProgressJson } from '../api/schemas.ts';
+import { hasRealTimes } from '../compare.ts';
 import { listFailuresShownOnlyBy } from '../failures.ts';
 import type { Job } from '../queue/jobs.ts';
 import { notesOf } from '../queue/tasks.ts';
@@ -71,7 +72,6 @@ ${renderSpec(row)}`;
 /** `failure` is the error of the trial's last job, if no job is active. */
 function renderHeader(row: TrialRow, bugs: readonly string[], sentence: string | null, failure: string | null): Markup {
   const source = historySourceOf(row);
-  const hasNoTimes = source?.notation?.traits?.timeless === true;
   const systemLabel = [describeTrialSystem(row), row.world, row.workload].filter((part) => part !== null).join(' · ');
   const headline =
     sentence ??
@@ -91,7 +91,7 @@ function renderHeader(row: TrialRow, bugs: readonly string[], sentence: string |
       [bugs.length === 1 ? 'Planted bug' : 'Planted bugs', bugs.join(', ')],
       ['Seed', row.seed],
       ['Started (UTC)', renderTimestamp(row.startedAt)],
-      ['Lasted', hasNoTimes || row.durationNs === null ? null : formatDuration(row.durationNs)],
+      ['Lasted', !hasRealTimes(row) || row.durationNs === null ? null : formatDuration(row.durationNs)],
     ],
     'facts',
   );
@@ -122,14 +122,15 @@ export function renderLivePanel(trialService: TrialService, job: Job): Markup {
   const roles = Object.entries(progress?.roles ?? {}).map(
     ([node, role]) => html`<li class="role ${role}"><b>${node}</b> ${role}</li>`,
   );
+  const activity = html`${counters}
+<ul class="roles" data-live="roles" aria-label="Roles of the nodes">${roles}</ul>
+<p>Faults now: ${renderLiveValue('faults', progress?.faults.join('; ') || 'none')}</p>
+<div class="chart-box js-only"><canvas data-live="chart" role="img" aria-label="Operations per second while the trial runs"></canvas></div>`;
   return html`<section class="live" id="live" data-job="${job.number}" data-after="${replayAfterId}" aria-labelledby="live-title"><h2 id="live-title">Live</h2>
 <p class="live-violation" role="alert" data-live="violation">${events.findViolationText(job.number)}</p>
 <p class="live-state" role="status"><b data-live="state">${job.state}</b> ${renderLiveValue('phase', phase)}
 ${renderLiveValue('elapsed', progress === null ? '' : formatDuration(progress.elapsedMs * 1e6))}</p>
-${counters}
-<ul class="roles" data-live="roles" aria-label="Roles of the nodes">${roles}</ul>
-<p>Faults now: ${renderLiveValue('faults', progress?.faults.join('; ') || 'none')}</p>
-<div class="chart-box js-only"><canvas data-live="chart" role="img" aria-label="Operations per second while the trial runs"></canvas></div>
+${job.task.kind === 'trial' ? activity : null}
 <noscript><p class="note">Without JavaScript, reload this page to update it.</p></noscript></section>`;
 }
 

@@ -92,7 +92,7 @@ export function renderGaps(data: TrialData): Content {
   const gaps = [
     ...(coverage === undefined ? [] : listCoverageGaps(coverage, data.trial.nodes.length, model)),
     statistics.overlappingPairs === 0 && createGap('no-overlap'),
-    data.faults.length === 0 && createGap('no-fault', isImported),
+    !isImported && data.faults.length === 0 && createGap('no-fault'),
     expecting(
       'effects',
       data.faults.filter(showsNoEffect).map(({ kind }) => kind),
