@@ -58,7 +58,9 @@ export function acceptSpec(
   let spec: CompleteSpec;
   try {
     spec = parseSpec(
-      typeof input === 'object' && input !== null ? { seed: freshSeed(), definitions, ...input } : input,
+      typeof input === 'object' && input !== null && !Array.isArray(input)
+        ? { seed: freshSeed(), definitions, ...input }
+        : input,
     );
   } catch (error) {
     if (!(error instanceof InputError)) throw error;

@@ -54,9 +54,13 @@ export class TrialService {
     this.parts = parts;
   }
 
+  hasTrial(id: string): boolean {
+    return this.parts.listing.findTrial(id) !== null;
+  }
+
   /** A trial by its full name. Throws Problem 404. */
   getTrial(id: string): TrialRow {
-    if (this.parts.listing.findTrial(id) !== null) {
+    if (this.hasTrial(id)) {
       try {
         return this.parts.database.getTrial(id);
       } catch (error) {

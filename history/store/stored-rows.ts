@@ -19,6 +19,8 @@ export function buildTrialIdStem(trial: NewTrial): string {
   const name = trial.workload?.replace(/\.[cm]?[jt]s$/, '') ?? importedName(trial.spec);
   const slug = name
     .replace(/^.*\//, '')
+    .normalize('NFKD')
+    .replace(/\p{M}/gu, '')
     .replace(/[^A-Za-z0-9_-]+/g, '-')
     .slice(0, 40);
   const seed = trial.seed === null ? '' : `-s${trial.seed}`;

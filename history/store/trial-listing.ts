@@ -30,6 +30,8 @@ export interface TrialLine
 
 /** An imported history has neither faults nor a number of nodes. */
 export interface TrialSetup {
+  /** The name of an imported history's file. */
+  readonly file: string | null;
   readonly faults: readonly string[] | null;
   readonly nodes: number | null;
   readonly options: { readonly [name: string]: Json };
@@ -49,7 +51,7 @@ export interface TrialFilter {
   readonly world?: string | undefined;
   readonly workload?: string | undefined;
   readonly bug?: string | undefined;
-  /** Part of a trial's name. */
+  /** Part of a trial's name, or of an imported history's file name, in upper or lower case. */
   readonly name?: string | undefined;
   readonly from?: number | undefined;
   readonly to?: number | undefined;
@@ -64,13 +66,16 @@ export interface TrialPage {
   readonly total: number;
   /** Pass this as `before` to get the next (older) page; null on the last page. */
   readonly next: number | null;
+  /** Pass this as `before` to get the previous (newer) page; null if that is the first, or there is none. */
+  readonly previous: number | null;
   /** The number of matching trials that are newer than this page. */
   readonly newer: number;
 }
 
-const INDEX = 'trials_listing_4';
+const INDEX = 'trials_listing_5';
 const SYSTEM_NAME = "CASE WHEN json_valid(provenance) THEN json_extract(provenance, '$.systemName') END";
 const FAILURE = "CASE WHEN json_valid(failure) THEN json_extract(failure, '$.fingerprint.id') END";
+const FILE = "json_extract(spec, '$.history')";
 const BUGS = "json_extract(spec, '$.bugs')";
 /**
  * The id of the trial that a trial was shrunk from, without the table's name, which an index expression may not
@@ -87,7 +92,8 @@ export function indexTrials(db: Database): void {
   db.exec(`DROP INDEX IF EXISTS trials_listing;
            DROP INDEX IF EXISTS trials_listing_2;
            DROP INDEX IF EXISTS trials_listing_3;
-           CREATE INDEX IF NOT EXISTS ${INDEX} ON trials (${COLUMNS});
+           DROP INDEX IF EXISTS trials_listing_4;
+           CREATE INDEX IF NOT EXISTS ${INDEX} ON trials (${COLUMNS}, ${FILE});
            CREATE INDEX IF NOT EXISTS trials_by_outcome ON trials (outcome);
            CREATE INDEX IF NOT EXISTS trials_by_original ON trials (${ORIGINAL})`);
 }
@@ -98,6 +104,7 @@ export class TrialListing {
   /** `db` is a connection to a results database whose trials are indexed (see `indexTrials`). */
   constructor(db: Database) {
     this.#db = db;
+    db.function('fold_case', { deterministic: true }, (text) => foldCase(String(text)));
   }
 
   /** One page of matching trials, newest first. `before` is the previous page's `next`. */
@@ -114,10 +121,20 @@ export class TrialListing {
     const pageCondition = before === null ? where : and(where, 'number < ?', before);
     const found = this.#selectLines(pageCondition, limit + 1);
     const trials = found.slice(0, limit);
+    const newer = and(where, 'number >= ?', before);
+    const previousSql = `SELECT number ${FROM_INDEX} ${newer.sql} ORDER BY number LIMIT 1 OFFSET ?`;
+    const previous =
+      before === null
+        ? undefined
+        : this.#db
+            .prepare(previousSql)
+            .pluck()
+            .get(...newer.values, limit);
     return {
       trials,
+      previous: (previous as number | undefined) ?? null,
       total: this.#count(where),
-      newer: before === null ? 0 : this.#count(and(where, 'number >= ?', before)),
+      newer: before === null ? 0 : this.#count(newer),
       next: found.length > limit ? (trials.at(-1)?.number ?? null) : null,
     };
   }
@@ -144,11 +161,12 @@ export class TrialListing {
 
   /** What the index lacks. This reads the trial's row, so ask only for the trials on a page. */
   readSetup({ number }: TrialLine): TrialSetup {
-    const sql = `SELECT json_extract(spec, '$.faults', '$.nodes', '$.options'),
+    const sql = `SELECT json_extract(spec, '$.faults', '$.nodes', '$.options', '$.history'),
                         CASE WHEN json_valid(provenance) THEN provenance END FROM trials WHERE number = ?`;
     const [fields, provenance] = (this.#db.prepare(sql).raw().get(number) ?? []) as (string | null)[];
-    const [faults, nodes, options] = JSON.parse(fields ?? '[]') as Json[];
+    const [faults, nodes, options, file] = JSON.parse(fields ?? '[]') as Json[];
     return {
+      file: typeof file === 'string' ? file : null,
       faults: Array.isArray(faults) ? faults.map(String) : null,
       nodes: typeof nodes === 'number' ? nodes : null,
       options: Object(options),
@@ -156,10 +174,16 @@ export class TrialListing {
     };
   }
 
-  /** The different values of a column, sorted. */
-  valuesOf(column: 'system' | 'anomaly'): string[] {
-    const sql = `SELECT DISTINCT ${column} ${FROM_INDEX} WHERE ${column} IS NOT NULL ORDER BY 1`;
+  /** The different titles of violations, sorted. */
+  listAnomalies(): string[] {
+    const sql = `SELECT DISTINCT anomaly ${FROM_INDEX} WHERE anomaly IS NOT NULL ORDER BY 1`;
     return this.#db.prepare(sql).pluck().all() as string[];
+  }
+
+  /** The different systems, each with every name that it has declared. */
+  listSystems(): Pick<TrialLine, 'system' | 'systemName'>[] {
+    const sql = `SELECT DISTINCT system, ${SYSTEM_NAME} AS systemName ${FROM_INDEX} WHERE system IS NOT NULL ORDER BY 1`;
+    return this.#db.prepare(sql).all() as Pick<TrialLine, 'system' | 'systemName'>[];
   }
 
   /** The name that a user-defined system declared in its newest trial. */
@@ -312,7 +336,7 @@ function paginate(all: readonly TrialLine[], limit: number, before: number | nul
   const from = before === null ? 0 : all.filter(({ number }) => number >= before).length;
   const trials = all.slice(from, from + limit);
   const next = from + limit < all.length ? (trials.at(-1)?.number ?? null) : null;
-  return { trials, total: all.length, newer: from, next };
+  return { trials, total: all.length, newer: from, next, previous: all[from - limit - 1]?.number ?? null };
 }
 
 interface Condition {
@@ -327,6 +351,9 @@ function and(condition: Condition, sql: string, ...values: readonly unknown[]): 
   };
 }
 
+/** SQLite knows the case of ASCII letters only. Both conversions are needed for ẞ, ß and SS to be equal. */
+const foldCase = (text: string): string => text.normalize('NFKC').toLowerCase().toUpperCase();
+
 function buildCondition(filter: TrialFilter): Condition {
   let where: Condition = { sql: '', values: [] };
   if (filter.outcome !== undefined) where = and(where, 'outcome = ?', filter.outcome);
@@ -340,7 +367,11 @@ function buildCondition(filter: TrialFilter): Condition {
   if (filter.bug === 'none') where = and(where, `coalesce(${BUGS}, '[]') = '[]'`);
   else if (filter.bug === 'any') where = and(where, `coalesce(${BUGS}, '[]') <> '[]'`);
   else if (filter.bug !== undefined) where = and(where, `instr(${BUGS}, ?) > 0`, JSON.stringify(filter.bug));
-  if (filter.name !== undefined) where = and(where, 'instr(id, ?) > 0', filter.name);
+  if (filter.name !== undefined) {
+    // Ids are ASCII, so only the rows of imported histories need the slower function.
+    const sql = `(instr(upper(id), ?) > 0 OR (${FILE} IS NOT NULL AND instr(fold_case(${FILE}), ?) > 0))`;
+    where = and(where, sql, foldCase(filter.name), foldCase(filter.name));
+  }
   if (filter.from !== undefined) where = and(where, 'started_at >= ?', filter.from);
   if (filter.to !== undefined) where = and(where, 'started_at <= ?', filter.to);
   if (filter.omitsShrunkCopies !== true) return where;

@@ -40,7 +40,7 @@ export const trialFilterFields = {
   world: nameSchema.optional(),
   workload: nameSchema.optional(),
   bug: nameSchema.optional().meta({ description: 'A planted bug, "any" or "none".' }),
-  name: nameSchema.optional().meta({ description: "Part of a trial's name." }),
+  name: nameSchema.optional().meta({ description: "Part of a trial's name, or of its upload's, in any case." }),
   from: sinceSchema.optional().meta({ description: 'Started at this moment (UTC) or later.' }),
   to: untilSchema.optional().meta({ description: 'Started at this moment (UTC) or earlier.' }),
 };

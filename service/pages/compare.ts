@@ -1,48 +1,25 @@
-/** The /compare page: two trials side by side, or a form to choose them. */
+/** The /compare page: two trials side by side, or the list in which to tick them. */
 
-import { z } from 'zod';
 import type { FaultRecord } from '../../history/trial-records.ts';
 import { escapeScriptJson, html, type Markup } from '../../reports/escape.ts';
 import { formatTrendValue } from '../../reports/nightly/trends.ts';
 import { renderList, renderParagraph, renderSection, renderTable } from '../../reports/parts.ts';
 import { formatTime } from '../../reports/times.ts';
 import { joinWithAnd, pluralize, truncate } from '../../runtime/text.ts';
-import { toFaultJson, trialParams } from '../api/schemas.ts';
+import { toFaultJson } from '../api/schemas.ts';
 import { type ComparedTrial, compareTrials, type Measure } from '../compare.ts';
-import { createValidationProblem } from '../problem.ts';
 import type { TrialService } from '../trial-service.ts';
 import { type Page, renderChartFigure, renderOutcome, renderTrialLink } from './layout.ts';
-import { renderTrialTable } from './trial-table.ts';
+import { listTickedTrials, renderTrialsPage } from './trials.ts';
 
-const CANDIDATES_SHOWN = 30;
 const FAULTS_SHOWN = 60;
 
-/** The trial list sends one `t` parameter per ticked checkbox. */
-const querySchema = z.strictObject({
-  t: z
-    .union([z.string().transform((name) => [name]), z.array(z.string())])
-    .pipe(z.array(trialParams.shape.trial).min(1).max(2, 'at most two trials can be compared'))
-    .optional(),
-});
-
 export async function renderComparePage(trialService: TrialService, query: object): Promise<Page> {
-  const parsed = querySchema.safeParse(query);
-  if (!parsed.success) throw createValidationProblem('query', parsed.error);
-  const [a, b] = parsed.data.t ?? [];
-  const body =
-    a === undefined || b === undefined
-      ? renderTrialPicker(trialService, a ?? null)
-      : html`<h1>Two trials compared</h1>${await renderComparedTrials(trialService, a, b)}`;
+  const [a, b, third] = listTickedTrials(query);
+  if (a === undefined || b === undefined || third !== undefined)
+    return renderTrialsPage(trialService, query, '/compare');
+  const body = html`<h1>Two trials compared</h1>${await renderComparedTrials(trialService, a, b)}`;
   return { title: 'Compare', navigationPath: '/trials', body };
-}
-
-function renderTrialPicker(trialService: TrialService, first: string | null): Markup {
-  const { listing } = trialService.parts;
-  const trials = listing.page({}, CANDIDATES_SHOWN).trials.filter(({ id }) => id !== first);
-  return html`<h1>Compare ${first === null ? 'two trials' : html`${renderTrialLink(first)} with …`}</h1>
-<form method="get" action="/compare">${first === null ? null : html`<input type="hidden" name="t" value="${first}">`}
-<p>Choose ${first === null ? 'two' : 'one'} of the latest. <button type="submit">Compare</button></p>
-${renderTrialTable(trialService, trials, 'Latest trials', true)}</form>`;
 }
 
 async function renderComparedTrials(trialService: TrialService, left: string, right: string): Promise<Markup> {

@@ -2,31 +2,70 @@
 
 import { z } from 'zod';
 import { type Content, html, type Markup } from '../../reports/escape.ts';
-import { createValidationProblem } from '../problem.ts';
+import { truncate } from '../../runtime/text.ts';
+import { type Mistake, renderFieldName, renderMistakes } from './mistakes.ts';
 
-/** The text of each non-empty query parameter, with which the form is filled in again. */
-export type QueryTexts = ReadonlyMap<string, string>;
-
-/** Returns the parsed fields, and their texts. A form sends empty fields too, which are dropped. Throws Problem 400. */
-export function parseQuery<Shape extends z.ZodRawShape>(fields: Shape, query: object) {
-  const nonEmpty = Object.entries(query).filter(([, value]) => value !== '');
-  const parsed = z.strictObject(fields).safeParse(Object.fromEntries(nonEmpty));
-  if (!parsed.success) throw createValidationProblem('query', parsed.error);
-  return { values: parsed.data, texts: new Map(nonEmpty.map(([name, value]) => [name, String(value)])) };
+export interface Filters {
+  /** The text of each filter that is set, with which the form is filled in again. */
+  readonly texts: ReadonlyMap<string, string>;
+  readonly mistakes: readonly Mistake[];
 }
 
-export function renderFilterForm(path: string, texts: QueryTexts, fields: Content): Markup {
-  const clearLink = texts.size > 0 ? html`<a href="${path}">clear</a>` : null;
-  return html`<form class="filters" method="get" action="${path}">${fields}<button type="submit">Filter</button>${clearLink}</form>`;
+/**
+ * Ignores empty fields, which a form sends too, and unknown ones, which links in mail often have. An invalid field is a
+ * mistake, and does not filter.
+ */
+export function parseFilters<Shape extends Record<string, z.ZodOptional>>(fields: Shape, query: object) {
+  const texts = new Map<string, string>();
+  const valid: Record<string, string> = {};
+  const mistakes: Mistake[] = [];
+  for (const [field, value] of Object.entries(query)) {
+    const text = String(value).trim();
+    if (text === '' || !Object.hasOwn(fields, field)) continue;
+    texts.set(field, text);
+    if (fields[field]?.safeParse(text).success) valid[field] = text;
+    else
+      mistakes.push({ field, message: `“${truncate(text, 60)}” is not a valid value of “${field}”, and was ignored.` });
+  }
+  return { values: z.object(fields).parse(valid), texts, mistakes, status: mistakes.length > 0 ? 400 : undefined };
 }
 
-export function renderSelectFilter(texts: QueryTexts, name: string, choices: readonly string[], label = name): Markup {
+/** `kept` has the parameters that are no filters, but must survive a change of them. */
+export function renderFilterForm(
+  path: string,
+  filters: Filters,
+  fields: Content,
+  kept = new URLSearchParams(),
+): Markup {
+  const clearLink = filters.texts.size > 0 ? html`<a href="${formatUrl(path, kept)}">clear</a>` : null;
+  return html`${renderMistakes(filters.mistakes)}<form class="filters" method="get" action="${path}">${renderHiddenFields(kept)}${fields}<button type="submit">Filter</button>${clearLink}</form>`;
+}
+
+export function formatUrl(path: string, parameters: Iterable<[string, string]>): string {
+  const query = new URLSearchParams([...parameters]);
+  return query.size === 0 ? path : `${path}?${query}`;
+}
+
+export const renderHiddenFields = (fields: Iterable<[string, string]>): Markup[] =>
+  Array.from(fields, ([name, value]) => html`<input type="hidden" name="${name}" value="${value}">`);
+
+export function renderSelectFilter(
+  { texts, mistakes }: Filters,
+  name: string,
+  choices: readonly string[],
+  label = name,
+): Markup {
   const selected = texts.get(name);
-  const all = selected === undefined || choices.includes(selected) ? choices : [selected, ...choices];
+  const all = [...new Set(selected === undefined ? choices : [...choices, selected])];
   const options = all.map((choice) => html`<option${choice === selected ? html` selected` : null}>${choice}</option>`);
-  return html`<label>${label}<select name="${name}"><option value="">any</option>${options}</select></label>`;
+  return html`<label>${label}<select ${renderFieldName(name, mistakes)}><option value="">any</option>${options}</select></label>`;
 }
 
-export function renderInputFilter(texts: QueryTexts, name: string, type: 'search' | 'date', label = name): Markup {
-  return html`<label>${label}<input type="${type}" name="${name}" value="${texts.get(name) ?? ''}"></label>`;
+export function renderInputFilter(
+  { texts, mistakes }: Filters,
+  name: string,
+  type: 'search' | 'date',
+  label = name,
+): Markup {
+  return html`<label>${label}<input type="${type}" ${renderFieldName(name, mistakes)} value="${texts.get(name) ?? ''}"></label>`;
 }

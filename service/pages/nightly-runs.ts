@@ -14,6 +14,7 @@ import { renderOutcomeStrip } from '../../reports/nightly/strip.ts';
 import { systemsOf } from '../../reports/nightly/systems.ts';
 import { groupFailures, toStripCell } from '../../reports/nightly/trends.ts';
 import { renderCopyableCommand, renderList, renderParagraph, renderTable } from '../../reports/parts.ts';
+import { formatSystemLabel } from '../../reports/tested-system.ts';
 import { capitalize } from '../../reports/wording.ts';
 import { ordealCommand } from '../../runtime/shell-quoting.ts';
 import { truncate } from '../../runtime/text.ts';
@@ -21,7 +22,7 @@ import { nightlyRunFilterFields } from '../api/nightly-runs.ts';
 import { indexFailures, NOT_TRACKED, type TrackedFailure } from '../failures.ts';
 import { describeProgress, filterNightlyRuns, isRunning } from '../nightly-runs.ts';
 import type { TrialService } from '../trial-service.ts';
-import { parseQuery, renderFilterForm, renderSelectFilter } from './filters.ts';
+import { parseFilters, renderFilterForm, renderSelectFilter } from './filters.ts';
 import {
   formatNightlyRunPath,
   type Page,
@@ -43,14 +44,14 @@ const COLUMNS = [
 
 export function renderNightlyRunsPage({ parts }: TrialService, query: object): Page {
   const { nightlyRuns, listing } = parts;
-  const { values, texts } = parseQuery(nightlyRunFilterFields, query);
+  const { values, ...filters } = parseFilters(nightlyRunFilterFields, query);
   const runs = nightlyRuns.listRecent();
   const matching = filterNightlyRuns(runs, values);
   const failures = indexFailures(parts);
-  const filters = renderFilterForm('/nights', texts, [
-    renderSelectFilter(texts, 'outcome', OUTCOMES),
-    renderSelectFilter(texts, 'anomaly', listing.valuesOf('anomaly')),
-    renderSelectFilter(texts, 'system', [...new Set(runs.flatMap(systemsOf))].sort()),
+  const form = renderFilterForm('/nights', filters, [
+    renderSelectFilter(filters, 'outcome', OUTCOMES),
+    renderSelectFilter(filters, 'anomaly', listing.listAnomalies()),
+    renderSelectFilter(filters, 'system', runs.flatMap(listSystemLabels).sort()),
   ]);
   const emptyMessage =
     runs.length > 0
@@ -63,8 +64,19 @@ export function renderNightlyRunsPage({ parts }: TrialService, query: object): P
           renderOutcomeStrip(matching.filter((run) => !isRunning(run)).map(toStripCell), formatNightlyRunPath),
           renderTable('Nightly runs', COLUMNS, matching.map((run) => renderRow(run, failures)).reverse()),
         ];
-  return { title: 'Nightly runs', navigationPath: '/nights', body: html`<h1>Nightly runs</h1>${filters}${results}` };
+  return {
+    title: 'Nightly runs',
+    navigationPath: '/nights',
+    body: html`<h1>Nightly runs</h1>${form}${results}`,
+    status: filters.status,
+  };
 }
+
+export const listSystemLabels = (run: NightlyRun): string[] =>
+  systemsOf(run).flatMap(
+    (system) =>
+      formatSystemLabel(system, run.items.find((item) => item.system === system && item.systemName)?.systemName) ?? [],
+  );
 
 function renderRow(run: NightlyRun, failures: ReadonlyMap<string, TrackedFailure>): Content[] {
   const titles = groupFailures(run, []).map((failure) => [
@@ -76,7 +88,7 @@ function renderRow(run: NightlyRun, failures: ReadonlyMap<string, TrackedFailure
     renderOutcome(isRunning(run) ? null : toStripCell(run).outcome, 'running'),
     [renderNightlyRunLink(run.id), run.interrupted ? html` <small>interrupted</small>` : null],
     renderList([...titles.slice(0, FAILURES_NAMED), omittedNote], 'plain') ?? '–',
-    systemsOf(run).join(', ') || '–',
+    listSystemLabels(run).join(', ') || '–',
     truncate(run.commit ?? '–', 20),
     renderTimestamp(run.startedAt),
   ];

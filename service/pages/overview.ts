@@ -9,7 +9,7 @@ import { type Content, escapeScriptJson, html, type Markup } from '../../reports
 import { renderNightlyBanner, renderNotesAndFailures } from '../../reports/nightly/banner.ts';
 import { formatNightlyHeadline } from '../../reports/nightly/sentence.ts';
 import { renderOutcomeStrip } from '../../reports/nightly/strip.ts';
-import { selectComparableRuns, systemsOf } from '../../reports/nightly/systems.ts';
+import { selectComparableRuns } from '../../reports/nightly/systems.ts';
 import { computeTrends, formatTrendValue, isExcused, toStripCell } from '../../reports/nightly/trends.ts';
 import { renderCollapsed, renderList, renderParagraph, renderSection, renderTable } from '../../reports/parts.ts';
 import { describeTestedSystem, formatSystemLabel } from '../../reports/tested-system.ts';
@@ -29,7 +29,7 @@ import {
   renderOutcome,
   renderTrialLink,
 } from './layout.ts';
-import { buildCurrentPage, buildNightlyLinks } from './nightly-runs.ts';
+import { buildCurrentPage, buildNightlyLinks, listSystemLabels } from './nightly-runs.ts';
 import { renderJobTable } from './queue.ts';
 import { renderTrialTable } from './trial-table.ts';
 import { NO_TRIALS } from './trials.ts';
@@ -115,14 +115,15 @@ function renderSystemTable(
   return renderSection('Systems', renderTable('Standing of each system', columns, rows));
 }
 
-function renderActivity({ parts: { jobs } }: TrialService, nightlyRuns: readonly NightlyRun[]): Markup | null {
+function renderActivity(trialService: TrialService, nightlyRuns: readonly NightlyRun[]): Markup | null {
+  const { jobs } = trialService.parts;
   const running = jobs.listByState('running');
   const waiting = jobs.count('waiting');
   return renderSection('Now', [
     nightlyRuns.map((run) =>
       renderParagraph(html`<a href="${formatNightlyRunPath(run.id)}">${describeProgress(run)}</a>`),
     ),
-    running.length === 0 ? null : renderJobTable(running),
+    running.length === 0 ? null : renderJobTable(trialService, running),
     running.length + nightlyRuns.length > 0
       ? null
       : renderParagraph(html`Nothing is running. <a href="/start">Start a trial</a>`),
@@ -170,7 +171,7 @@ function renderTrends(nightlyRuns: readonly NightlyRun[], referenceRun: NightlyR
   const body = [
     referenceRun === undefined
       ? null
-      : renderParagraph(`Nightly runs of ${systemsOf(referenceRun).join(', ')}`, 'note'),
+      : renderParagraph(`Nightly runs of ${listSystemLabels(referenceRun).join(', ')}`, 'note'),
     renderOutcomeStrip(cells, formatNightlyRunPath),
     html`<div class="charts js-only">${charts}</div><script type="application/json" id="trend-data">${escapeScriptJson(charted)}</script>`,
     renderCollapsed(

@@ -4,9 +4,11 @@ import { html, type Markup } from '../../reports/escape.ts';
 import { renderParagraph, renderSection, renderTable } from '../../reports/parts.ts';
 import { truncate } from '../../runtime/text.ts';
 import type { ImportOptions } from '../../trial/imported/import-options.ts';
+import { formatOfferLabel } from '../offers.ts';
 import type { Job } from '../queue/jobs.ts';
 import { notesOf } from '../queue/tasks.ts';
 import type { TrialService } from '../trial-service.ts';
+import { replaceFlags } from '../upload-fields.ts';
 import { type Page, renderActionButton, renderOutcome, renderTimestamp, renderTrialLink } from './layout.ts';
 import { renderLivePanel } from './trial.ts';
 
@@ -16,22 +18,32 @@ export function renderQueuePage(trialService: TrialService): Page {
   const waiting = jobs.listByState('waiting');
   const ended = jobs.listEnded(50);
   const body = html`<h1>Queue</h1>
-${renderSection('Running', running.length === 0 ? renderParagraph('Nothing.') : renderJobTable(running))}
-${renderSection('Waiting', waiting.length === 0 ? renderParagraph(html`Nothing. <a href="/start">Start a trial</a>`) : renderJobTable(waiting))}
-${renderSection('Ended', ended.length === 0 ? renderParagraph('Nothing yet.') : renderJobTable(ended))}`;
+${renderSection('Running', running.length === 0 ? renderParagraph('Nothing.') : renderJobTable(trialService, running))}
+${renderSection('Waiting', waiting.length === 0 ? renderParagraph(html`Nothing. <a href="/start">Start a trial</a>`) : renderJobTable(trialService, waiting))}
+${renderSection('Ended', ended.length === 0 ? renderParagraph('Nothing yet.') : renderJobTable(trialService, ended))}`;
   return { title: 'Queue', navigationPath: '/queue', body };
 }
 
 export function renderJobPage(trialService: TrialService, number: number): Page {
   const job = trialService.getJob(number);
   const isActive = job.state === 'running' || job.state === 'waiting';
-  const body = html`<h1>Job ${number}: ${describeJob(job)}</h1>
+  const body = html`<h1>Job ${number}: ${describeJob(trialService, job)}</h1>
 ${isActive ? renderLivePanel(trialService, job) : null}
-<section>${renderJobTable([job])}${job.error === null ? null : html`<h2>Why</h2><p class="error">${truncate(job.error, 1000)}</p>`}</section>`;
+<section>${renderJobTable(trialService, [job])}${job.error === null ? null : html`<h2>Why</h2><p class="error">${describeError(job)}</p>`}</section>`;
   return { title: `Job ${number}`, navigationPath: '/queue', body };
 }
 
-export function renderJobTable(jobs: readonly Job[]): Markup {
+/** Asked if somebody cancels a waiting job on an old page. */
+export function renderEndQuestion(trialService: TrialService, job: Job): Page {
+  const title = `Job ${job.number} has already begun`;
+  const consequence =
+    job.task.kind === 'trial' ? ' Only what it has recorded so far will be judged, so it can’t pass.' : '';
+  const body = html`<h1>${title}</h1><p>${describeJob(trialService, job)}</p><p>End it now?${consequence}</p>
+<div>${renderActionButton(`/queue/${job.number}/end`, 'End it now', null, 'danger')} <a href="/queue/${job.number}?follow">Let it run</a></div>`;
+  return { title, navigationPath: '/queue', body };
+}
+
+export function renderJobTable(trialService: TrialService, jobs: readonly Job[]): Markup {
   return renderTable(
     'Jobs',
     [
@@ -48,24 +60,30 @@ export function renderJobTable(jobs: readonly Job[]): Markup {
         renderOutcome(job.outcome, job.state),
         job.state === 'done' || job.outcome === null ? null : html` <small>${job.state}</small>`,
       ],
-      [describeJob(job), listJobNotes(job).map((text) => html`<br><small>${text}</small>`)],
-      job.trial === null ? '–' : renderTrialLink(job.trial),
+      [describeJob(trialService, job), listJobNotes(job).map((text) => html`<br><small>${text}</small>`)],
+      job.trial === null ? '–' : renderJobTrial(trialService, job.trial),
       renderTimestamp(job.queuedAt),
-      renderJobButton(job),
+      renderJobButton(trialService, job),
     ]),
   );
 }
 
-const listJobNotes = ({ task, error }: Job): string[] => [
-  ...notesOf(task),
-  ...(error === null ? [] : [truncate(error, 120)]),
+const renderJobTrial = (trialService: TrialService, id: string): Markup =>
+  trialService.hasTrial(id) ? renderTrialLink(id) : html`${id} <small>deleted</small>`;
+
+const listJobNotes = (job: Job): string[] => [
+  ...notesOf(job.task),
+  ...(job.error === null ? [] : [truncate(describeError(job), 120)]),
 ];
 
-function describeJob({ task }: Job): string {
+const describeError = ({ task, error }: Job): string =>
+  task.kind === 'check' ? replaceFlags(error ?? '') : (error ?? '');
+
+function describeJob({ parts }: TrialService, { task }: Job): string {
   switch (task.kind) {
     case 'trial': {
       const { system, world, workload, seed, timeMs, bugs } = task.spec;
-      return `${system}: ${workload} on ${world}, ${timeMs / 1000} s, seed ${seed}${bugs.length === 0 ? '' : `, ${bugs.join(' and ')}`}`;
+      return `${formatOfferLabel(system, parts.definitions)}: ${workload} on ${world}, ${timeMs / 1000} s, seed ${seed}${bugs.length === 0 ? '' : `, ${bugs.join(' and ')}`}`;
     }
     case 'judge':
       return 'judge a record again';
@@ -88,8 +106,9 @@ function describeUploadOptions({ model, format, initial, nilReads, tuples, colum
   ];
 }
 
-function renderJobButton(job: Job): Markup | null {
+function renderJobButton(trialService: TrialService, job: Job): Markup | null {
   if (job.state === 'waiting') return renderActionButton(`/queue/${job.number}/cancel`, 'Cancel');
-  if (job.state === 'running') return renderActionButton(`/queue/${job.number}/cancel`, 'End');
+  if (job.state === 'running') return renderActionButton(`/queue/${job.number}/end`, 'End');
+  if (job.task.kind === 'judge' && !trialService.hasTrial(job.task.trial)) return null;
   return 'upload' in job.task ? null : renderActionButton(`/queue/${job.number}/again`, 'Again');
 }

@@ -1,10 +1,10 @@
 /** Routes for pages and forms. Forms redirect after a POST, so reloading does not repeat the action. */
 
-import express, { type Request, type RequestHandler, type Response, Router } from 'express';
+import express, { type Request, type Response, Router } from 'express';
 import { html } from '../../reports/escape.ts';
 import { jobParams, trialParams } from '../api/schemas.ts';
 import type { Assets } from '../assets.ts';
-import { createValidationProblem, Problem } from '../problem.ts';
+import { Problem } from '../problem.ts';
 import type { Job } from '../queue/jobs.ts';
 import { SESSION_PATHS } from '../security/middleware.ts';
 import { EXPIRED_COOKIE, type Token } from '../security/token.ts';
@@ -16,7 +16,7 @@ import { type Page, renderLayout, renderWarnings, type Visitor } from './layout.
 import { renderLoginPage, renderLogoutPage, sanitizeReturnPath } from './login-and-error.ts';
 import { renderNightlyRunPage, renderNightlyRunsPage } from './nightly-runs.ts';
 import { renderOverviewPage } from './overview.ts';
-import { renderJobPage, renderQueuePage } from './queue.ts';
+import { renderEndQuestion, renderJobPage, renderQueuePage } from './queue.ts';
 import { parseJsonSpecForm, parseTrialForm, renderStartPage } from './start.ts';
 import { renderManagePage, renderReportNavigation, renderTrialPage, shouldShowReport } from './trial.ts';
 import { renderTrialsPage } from './trials.ts';
@@ -63,7 +63,7 @@ export function createPageRouter(trialService: TrialService, assets: Assets, tok
   router.get('/queue/:job', (request, response) => {
     // A quick job may finish before its page loads; `?follow` must still lead to its trial.
     const { number, trial } = trialService.getJob(parseJobParam(request.params));
-    if (trial === null || !('follow' in request.query))
+    if (trial === null || !('follow' in request.query) || !trialService.hasTrial(trial))
       return sendPage(response, renderJobPage(trialService, number), assets);
     response.redirect(302, `/trials/${encodeURIComponent(trial)}`);
   });
@@ -72,21 +72,36 @@ export function createPageRouter(trialService: TrialService, assets: Assets, tok
   );
   addPage('/upload', () => renderUploadPage(trialService.parts.limits.uploadBytesMax));
 
+  const redirectToJob = (response: Response, { number }: Job): void =>
+    response.redirect(303, `/queue/${number}?follow`);
   /** Adds a POST route that redirects to the page of the job that `act` returns. */
-  const addJobAction = (path: string, act: (request: Request) => Job, ...parsers: RequestHandler[]): void => {
-    router.post(path, ...parsers, (request, response) =>
-      response.redirect(303, `/queue/${act(request).number}?follow`),
-    );
+  const addJobAction = (path: string, act: (request: Request) => Job): void => {
+    router.post(path, (request, response) => redirectToJob(response, act(request)));
   };
-  addJobAction(
-    '/start',
-    ({ body }) => trialService.startTrial(parseTrialForm(body), body.failFast !== undefined),
-    formParser,
-  );
-  addJobAction('/start/spec', ({ body }) => trialService.startTrial(parseJsonSpecForm(body)), formParser);
+  for (const [path, parse] of [
+    ['/start', parseTrialForm],
+    ['/start/spec', parseJsonSpecForm],
+  ] as const)
+    router.post(path, formParser, ({ body: fields = {} }, response) => {
+      try {
+        redirectToJob(response, trialService.startTrial(parse(fields), fields.failFast !== undefined));
+      } catch (problem) {
+        if (!(problem instanceof Problem)) throw problem;
+        const { offers, definitions } = trialService.parts;
+        sendPage(response, renderStartPage(fields.system, offers, definitions, { fields, problem }), assets);
+      }
+    });
   addJobAction('/trials/:trial/judge', ({ params }) => trialService.judge(parseTrialParam(params)));
   addJobAction('/trials/:trial/again', ({ params }) => trialService.rerunTrial(parseTrialParam(params)));
-  addJobAction('/queue/:job/cancel', ({ params }) => trialService.cancelJob(parseJobParam(params)));
+  // The page with the button may be old: its job may have begun or ended since.
+  for (const action of ['cancel', 'end'])
+    router.post(`/queue/:job/${action}`, ({ params }, response) => {
+      const job = trialService.getJob(parseJobParam(params));
+      if (action === 'cancel' && job.state === 'running')
+        return sendPage(response, renderEndQuestion(trialService, job), assets);
+      trialService.parts.jobRunner.cancel(job);
+      redirectToJob(response, job);
+    });
   addJobAction('/queue/:job/again', ({ params }) => trialService.requeueJob(parseJobParam(params)));
   router.post('/trials/:trial/delete', async (request, response) => {
     await trialService.delete(parseTrialParam(request.params));
@@ -128,6 +143,6 @@ function parseTrialParam(params: unknown): string {
 
 function parseJobParam(params: unknown): number {
   const parsed = jobParams.safeParse(params);
-  if (!parsed.success) throw createValidationProblem('path', parsed.error);
+  if (!parsed.success) throw new Problem(404, 'no-such-job', 'there is no job of that number');
   return parsed.data.job;
 }

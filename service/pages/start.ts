@@ -5,24 +5,46 @@
 import { z } from 'zod';
 import { html, type Markup } from '../../reports/escape.ts';
 import { renderSection } from '../../reports/parts.ts';
+import { capitalize } from '../../reports/wording.ts';
+import { formatCount } from '../../runtime/text.ts';
 import { listTrialChoices } from '../../trial/spec/choices.ts';
 import { BUILT_IN_DEFINITIONS } from '../../trial/spec/definitions.ts';
 import { listOptionChoices, type OptionChoice } from '../../trial/spec/option-choices.ts';
 import { listPossibleFaults } from '../../trial/spec/possible-faults.ts';
 import { parseSpec } from '../../trial/spec/spec.ts';
-import { listOffers, type SystemOffer } from '../offers.ts';
-import { createValidationProblem, Problem } from '../problem.ts';
+import { formatOfferLabel, listOffers, type SystemOffer } from '../offers.ts';
+import { Problem } from '../problem.ts';
 import type { Page } from './layout.ts';
+import { type Mistake, renderFieldName, renderMistakes } from './mistakes.ts';
 
 const DEFAULT_SEED = 0;
 /** Marks the form fields that set an option of the system, as `--set` does. */
 const OPTION_PREFIX = 'set.';
+
+/** A field with a placeholder may be empty. */
+const NUMBER_FIELDS = {
+  nodes: { label: 'nodes', min: 1, max: 9, step: 1, placeholder: '' },
+  seconds: { label: 'seconds', min: 0.1, max: 3600, step: 'any', placeholder: 'as needed' },
+  clients: { label: 'clients', min: 1, max: 1000, step: 1, placeholder: '' },
+  rate: { label: 'operations/s (0: no limit)', min: 0, max: 1_000_000, step: 1, placeholder: 'usual' },
+  seed: { label: 'seed', min: 0, max: Number.MAX_SAFE_INTEGER, step: 1, placeholder: 'random' },
+} as const;
+type NumberField = keyof typeof NUMBER_FIELDS;
+
+type FormFields = { readonly [name: string]: string | readonly string[] | undefined };
+
+/** What a form shows. */
+interface Form {
+  readonly fields: FormFields;
+  readonly mistakes: readonly Mistake[];
+}
 
 /** Systems are links and each has its own form, so the system that is shown is always the one that starts. */
 export function renderStartPage(
   selectedSystem: unknown,
   configured: readonly SystemOffer[] = [],
   definitions = BUILT_IN_DEFINITIONS,
+  refused?: { readonly fields: FormFields; readonly problem: Problem },
 ): Page {
   const offers = listOffers(configured, definitions);
   const offer = selectedSystem === undefined ? offers[0] : offers.find(({ system }) => system === selectedSystem);
@@ -34,22 +56,33 @@ export function renderStartPage(
     );
   const links = offers.map(
     ({ system }) =>
-      html`<a href="/start?system=${encodeURIComponent(system)}"${system === offer.system ? html` aria-current="true"` : null}>${system}</a>`,
+      html`<a href="/start?system=${encodeURIComponent(system)}"${system === offer.system ? html` aria-current="true"` : null}>${formatOfferLabel(system, definitions)}</a>`,
   );
+  const sent = refused && { fields: refused.fields, mistakes: listMistakes(refused.problem) };
+  const isSpecSent = sent?.fields.spec !== undefined;
   const body = html`<h1>Start a trial</h1>
 <nav class="systems" aria-label="System">${links}</nav>
-${renderTrialForm({ ...offer, definitions })}
-${renderSection('A whole spec', renderJsonSpecForm(offer))}`;
-  return { title: 'Start a trial', navigationPath: '/start', body };
+${renderTrialForm({ ...offer, definitions }, isSpecSent ? undefined : sent)}
+${renderSection('A whole spec', renderJsonSpecForm(offer, isSpecSent ? sent : undefined))}`;
+  return { title: 'Start a trial', navigationPath: '/start', body, status: refused?.problem.status };
 }
 
-function renderJsonSpecForm({ system }: SystemOffer): Markup {
-  return html`<form class="fields" method="post" action="/start/spec">
-<label>Spec as JSON; every field is optional<textarea name="spec" rows="8" spellcheck="false">${JSON.stringify({ system })}</textarea></label>
+function listMistakes({ code, errors = [], message }: Problem): Mistake[] {
+  if (code === 'invalid-form') return errors.map(({ path, message }) => ({ field: path, message }));
+  return [{ field: code === 'spec-refused' ? 'spec' : null, message: `${capitalize(message)}.` }];
+}
+
+function renderJsonSpecForm({ system }: SystemOffer, sent?: Form): Markup {
+  const { fields, mistakes } = sent ?? { fields: { spec: JSON.stringify({ system }) }, mistakes: [] };
+  // Browsers send line breaks as CRLF, and `html` would show each CR as an escape.
+  const text = String(fields.spec).replaceAll('\r\n', '\n');
+  return html`<form class="fields" method="post" action="/start/spec">${renderMistakes(mistakes)}
+<input type="hidden" name="system" value="${system}">
+<label>Spec as JSON; every field is optional<textarea ${renderFieldName('spec', mistakes)} rows="8" spellcheck="false">${text}</textarea></label>
 <p><button type="submit">Start this spec</button></p></form>`;
 }
 
-function renderTrialForm(offer: SystemOffer): Markup {
+function renderTrialForm(offer: SystemOffer, sent?: Form): Markup {
   const { system } = offer;
   const { worlds, faults, bugs, ...choices } = listTrialChoices(system, offer.definitions);
   const workloads = choices.workloads.map(({ name }) => name);
@@ -66,82 +99,121 @@ function renderTrialForm(offer: SystemOffer): Markup {
   );
   // A request may not name a cluster's address.
   const settable = listOptionChoices(offer).filter(({ name }) => name !== 'url');
-  const optionFields = settable.map((option) => renderOptionField(option, String(options[option.name] ?? '')));
-  const bugChoices = bugs.map(({ name }) => html`<option>${name}</option>`);
+  const { world, workload, nodes, clients } = defaults;
+  const defaultFields = {
+    ...{ world, workload, nodes: String(nodes), clients: String(clients), faults: defaults.faults },
+    ...Object.fromEntries(settable.map(({ name }) => [`${OPTION_PREFIX}${name}`, String(options[name] ?? '')])),
+  };
+  const form = sent ?? { fields: defaultFields, mistakes: [] };
+  const optionFields = settable.map((option) => renderOptionField(form, option));
   const faultFields = faults
     .filter(({ name }) => possibleFaults.has(name))
-    .map(({ name, summary }) =>
-      renderCheckbox('faults', name, defaults.faults.includes(name), html`<b>${name}</b>: ${summary}`),
-    );
+    .map(({ name, summary }) => renderCheckbox(form, 'faults', name, html`<b>${name}</b>: ${summary}`));
   const failFast = renderCheckbox(
+    form,
     'failFast',
     'on',
-    false,
     html`<b>fail fast</b>: end a trial on processes at its first violation`,
   );
-  return html`<form class="fields" method="post" action="/start">
+  return html`<form class="fields" method="post" action="/start">${renderMistakes(form.mistakes)}
 <input type="hidden" name="system" value="${system}">
 <div class="grid">
-${renderSelect('world', 'world', worlds, defaults.world)}
-${renderSelect('workload', 'workload', workloads, defaults.workload)}
-${renderNumberField('nodes', 'nodes', defaults.nodes, 1, 9)}
-${renderNumberField('seconds', 'seconds (empty: as needed)', '', 1, 3600)}
-${renderNumberField('clients', 'clients', defaults.clients, 1, 1000)}
-${renderNumberField('rate', 'operations/s (empty: usual; 0: no limit)', '', 0, 1_000_000)}
-${renderNumberField('seed', 'seed (empty: random)', '', 0, Number.MAX_SAFE_INTEGER)}
-${bugs.length === 0 ? null : html`<label>planted bug<select name="bug"><option value="">none</option>${bugChoices}</select></label>`}
+${renderSelect(form, 'world', 'world', worlds)}
+${renderSelect(form, 'workload', 'workload', workloads)}
+${Object.keys(NUMBER_FIELDS).map((name) => renderNumberField(form, name as NumberField))}
+${
+  bugs.length === 0
+    ? null
+    : renderSelect(
+        form,
+        'bug',
+        'planted bug',
+        bugs.map(({ name }) => name),
+        html`<option value="">none</option>`,
+      )
+}
 </div>
-${settable.length === 0 ? null : html`<fieldset><legend>Options of ${system}</legend><div class="grid">${optionFields}</div></fieldset>`}
+${settable.length === 0 ? null : html`<fieldset><legend>Options</legend><div class="grid">${optionFields}</div></fieldset>`}
 <fieldset><legend>Faults</legend>${faultFields}</fieldset>
 ${worlds.includes('processes') ? failFast : null}
 <p><button type="submit" class="primary">Start</button></p>
 </form>`;
 }
 
-function renderCheckbox(name: string, value: string, isTicked: boolean, label: Markup): Markup {
+function renderCheckbox({ fields }: Form, name: string, value: string, label: Markup): Markup {
+  const isTicked = [fields[name]].flat().includes(value);
   const box = html`<input type="checkbox" name="${name}" value="${value}"${isTicked ? html` checked` : null}>`;
   return html`<label class="check">${box}<span>${label}</span></label>`;
 }
 
-function renderNumberField(name: string, label: string, value: number | '', min: number, max: number): Markup {
-  return html`<label>${label}<input type="number" name="${name}" value="${value}" min="${min}" max="${max}"></label>`;
+function renderInput({ fields, mistakes }: Form, name: string, label: string, attributes: Markup): Markup {
+  return html`<label>${label}<input ${renderFieldName(name, mistakes)} value="${fields[name] ?? ''}" ${attributes}></label>`;
 }
 
-function renderSelect(name: string, label: string, values: readonly string[], selected: string): Markup {
-  const options = values.map((value) => html`<option${value === selected ? html` selected` : null}>${value}</option>`);
-  return html`<label>${label}<select name="${name}">${options}</select></label>`;
+function renderNumberField(form: Form, name: NumberField): Markup {
+  const { label, min, max, step, placeholder } = NUMBER_FIELDS[name];
+  return renderInput(
+    form,
+    name,
+    label,
+    html`type="number" min="${min}" max="${max}" step="${step}" placeholder="${placeholder}"`,
+  );
 }
 
-function renderOptionField({ name, values, isText }: OptionChoice, value: string): Markup {
-  if (values !== null) return renderSelect(`${OPTION_PREFIX}${name}`, name, values, value);
-  return html`<label>${name}<input ${isText ? html`type="text"` : html`type="number" step="any" required`} name="${OPTION_PREFIX}${name}" value="${value}"></label>`;
+function renderSelect(
+  { fields, mistakes }: Form,
+  name: string,
+  label: string,
+  values: readonly string[],
+  emptyOption: Markup | null = null,
+): Markup {
+  const options = values.map(
+    (value) => html`<option${value === fields[name] ? html` selected` : null}>${value}</option>`,
+  );
+  return html`<label>${label}<select ${renderFieldName(name, mistakes)}>${emptyOption}${options}</select></label>`;
 }
 
-const integerSchema = z.coerce.number().int();
-const emptySchema = z.literal('').transform(() => undefined);
-const formSchema = z.strictObject({
+function renderOptionField(form: Form, { name, values, isText }: OptionChoice): Markup {
+  const field = `${OPTION_PREFIX}${name}`;
+  if (values !== null) return renderSelect(form, field, name, values);
+  return renderInput(form, field, name, isText ? html`type="text"` : html`type="number" step="any" required`);
+}
+
+function buildNumberSchema(name: NumberField) {
+  const { label, min, max, step, placeholder } = NUMBER_FIELDS[name];
+  const range = `${step === 1 ? 'whole ' : ''}number from ${min} to ${formatCount(max)}`;
+  const isValid = (value: number | undefined): boolean =>
+    value === undefined ? placeholder !== '' : value >= min && value <= max && (step !== 1 || Number.isInteger(value));
+  return z
+    .string()
+    .transform((text) => (text.trim() === '' ? undefined : Number(text)))
+    .refine(isValid, `Enter a ${range} in “${label}”.`);
+}
+
+const formSchema = z.object({
   system: z.string().optional(),
   world: z.string(),
   workload: z.string(),
-  nodes: integerSchema,
-  seconds: z.union([emptySchema, z.coerce.number().min(0.1).max(3600)]),
-  clients: integerSchema,
-  rate: z.union([emptySchema, integerSchema]),
-  seed: z.union([emptySchema, integerSchema]),
+  nodes: buildNumberSchema('nodes'),
+  seconds: buildNumberSchema('seconds'),
+  clients: buildNumberSchema('clients'),
+  rate: buildNumberSchema('rate'),
+  seed: buildNumberSchema('seed'),
   bug: z.string().default(''),
-  failFast: z.literal('on').optional(),
   faults: z.union([z.string().transform((name) => [name]), z.array(z.string())]).default([]),
 });
 
+const createFormProblem = (errors: { path: string; message: string }[]): Problem =>
+  new Problem(400, 'invalid-form', 'the form has mistakes', { errors });
+
 /** Builds a spec from the form's fields. Throws Problem 400. */
-export function parseTrialForm(fields: unknown): object {
-  const entries = Object.entries(fields ?? {});
-  const options = entries.flatMap(([name, value]) =>
+export function parseTrialForm(fields: FormFields): object {
+  const options = Object.entries(fields).flatMap(([name, value]) =>
     name.startsWith(OPTION_PREFIX) ? [[name.slice(OPTION_PREFIX.length), value]] : [],
   );
-  const parsed = formSchema.safeParse(Object.fromEntries(entries.filter(([name]) => !name.startsWith(OPTION_PREFIX))));
-  if (!parsed.success) throw createValidationProblem('form', parsed.error);
-  const { seconds, rate, seed, bug, failFast: _notInSpec, ...specFields } = parsed.data;
+  const { data, error } = formSchema.safeParse(fields);
+  if (error) throw createFormProblem(error.issues.map(({ path, message }) => ({ path: String(path[0]), message })));
+  const { seconds, rate, seed, bug, ...specFields } = data;
   return {
     ...specFields,
     ...(rate !== undefined && { ratePerSecond: rate }),
@@ -153,12 +225,10 @@ export function parseTrialForm(fields: unknown): object {
 }
 
 /** Parses the spec in the form's text area. Throws Problem 400. */
-export function parseJsonSpecForm(fields: unknown): unknown {
-  const parsed = z.strictObject({ spec: z.string() }).safeParse(fields ?? {});
-  if (!parsed.success) throw createValidationProblem('form', parsed.error);
+export function parseJsonSpecForm({ spec = '' }: FormFields): unknown {
   try {
-    return JSON.parse(parsed.data.spec) as unknown;
+    return JSON.parse(String(spec)) as unknown;
   } catch (error) {
-    throw new Problem(400, 'no-json', `the spec is not JSON: ${error instanceof Error ? error.message : ''}`);
+    throw createFormProblem([{ path: 'spec', message: `The spec is not JSON: ${(error as Error).message}.` }]);
   }
 }

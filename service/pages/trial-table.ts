@@ -12,23 +12,34 @@ import { findFailureOfTrial, indexFailures } from '../failures.ts';
 import type { TrialService } from '../trial-service.ts';
 import { renderFailureState, renderOutcome, renderTimestamp, renderTrialLink } from './layout.ts';
 
-const SETTING_NAMES = ['system', 'options', 'nodes', 'world', 'workload', 'faults', 'planted bug', 'commit'] as const;
+const SETTING_NAMES = [
+  'file',
+  'system',
+  'options',
+  'nodes',
+  'world',
+  'workload',
+  'faults',
+  'planted bug',
+  'commit',
+] as const;
 type SettingName = (typeof SETTING_NAMES)[number];
 
 const LIST_CHARS_MAX = 120;
 
-/** `isSelectable` adds checkboxes for choosing two trials to compare. */
+/** `ticked` adds checkboxes for choosing two trials to compare. */
 export function renderTrialTable(
   { parts: { listing, database } }: TrialService,
   trials: readonly TrialLine[],
   label: string,
-  isSelectable = false,
+  ticked?: readonly string[],
 ): Markup {
+  const isSelectable = ticked !== undefined;
   const failures = indexFailures({ database });
   const renderAnomaly = (trial: TrialLine): Markup =>
     html`<b>${trial.anomaly}</b>${renderFailureState(findFailureOfTrial(failures, trial)?.state)}`;
   const renderCheckbox = ({ id }: TrialLine): Markup =>
-    html`<input type="checkbox" name="t" value="${id}" aria-label="Compare ${id}">`;
+    html`<input type="checkbox" name="t" value="${id}" aria-label="Compare ${id}"${ticked?.includes(id) ? html` checked` : null}>`;
   const settings = trials.map((trial) => describeSettings(trial, listing.readSetup(trial)));
   const differs = (name: SettingName): boolean => settings.some((row) => row[name] !== settings[0]?.[name]);
   const differing = SETTING_NAMES.filter(differs);
@@ -66,10 +77,11 @@ export function renderTrialTable(
 
 function describeSettings(
   trial: TrialLine,
-  { faults, nodes, options, provenance }: TrialSetup,
+  { file, faults, nodes, options, provenance }: TrialSetup,
 ): Record<SettingName, string> {
   const assignments = Object.entries(options).map(([name, value]) => `${name}=${formatValue(value)}`);
   return {
+    file: truncate(file ?? '', LIST_CHARS_MAX),
     system: formatSystemLabel(trial.system, trial.systemName) ?? '',
     options: truncate(assignments.join(', '), LIST_CHARS_MAX),
     nodes: String(nodes ?? ''),

@@ -139,7 +139,9 @@ function renderActions(trialService: TrialService, row: TrialRow, activeJob: Job
   const buttons: Markup[] = [];
   if (activeJob !== null)
     buttons.push(
-      renderActionButton(`/queue/${activeJob.number}/cancel`, activeJob.state === 'running' ? 'End it now' : 'Cancel'),
+      activeJob.state === 'running'
+        ? renderActionButton(`/queue/${activeJob.number}/end`, 'End it now')
+        : renderActionButton(`/queue/${activeJob.number}/cancel`, 'Cancel'),
     );
   if (row.state !== 'running' && activeJob === null) {
     buttons.push(

@@ -8,6 +8,7 @@ import { FORMATS } from '../../history/formats/registry.ts';
 import { type Content, html, type Markup } from '../../reports/escape.ts';
 import { renderSection } from '../../reports/parts.ts';
 import { INITIAL_CHARS_MAX } from '../api/uploads.ts';
+import { UPLOAD_LABELS, type UploadField } from '../upload-fields.ts';
 import type { Page } from './layout.ts';
 
 interface Choice {
@@ -33,6 +34,7 @@ The file can be up to ${Math.floor(bytesMax / 2 ** 20)} MiB, and may be gzipped.
 <div class="grid halves">${renderSettings()}</div>
 <p><button type="submit" class="primary">Upload</button> <progress max="1" value="0" hidden aria-label="Uploaded"></progress></p>
 <p role="status" id="upload-said"></p>
+<p class="error" role="alert" id="upload-mistake"></p>
 </form>
 ${renderSection('From the command line', CURL_INSTRUCTIONS)}`;
   return { title: 'Check a history', navigationPath: '/upload', body };
@@ -46,28 +48,24 @@ function renderSettings(): Markup[] {
   return [
     renderSelectField(
       'model',
-      'model',
       [{ value: '', text: 'default' }, ...toChoices(OFFERED_MODELS)],
       'Defines which results are correct. By default, it comes from ordeal.yaml, or else is detected from the operation names.',
     ),
-    renderSelectField('format', 'format', toChoices(FORMATS), 'Detected from the start of the file.'),
+    renderSelectField('format', toChoices(FORMATS), 'Detected from the start of the file.'),
     renderTextField(
       'initial',
-      'initial value',
       'model default',
       html`Enter the starting value of a register, key or counter as JSON, such as <code>0</code> or <code>"text"</code>.
 For a semaphore, enter the number of permits.`,
     ),
     renderSelectField(
       'nilReads',
-      'a read that returned nil',
       [AUTO_DETECT, { value: 'value', text: 'found nothing' }, { value: 'any', text: 'has an unknown result' }],
       html`<code>nil</code> is <code>null</code> in JSON. In most tests it means that the read found nothing, which is a violation after a write.
 In Knossos’ models it means that the result is unknown.`,
     ),
     renderSelectField(
       'tuples',
-      'values are [key value] tuples',
       [
         AUTO_DETECT,
         { value: 'yes', text: 'yes: judge each key separately' },
@@ -78,7 +76,6 @@ Choose “no” if your values are themselves two-element lists.`,
     ),
     renderTextField(
       'columns',
-      'column names',
       'auto-detect',
       html`If your table or JSON uses other field names, map them like this: <code>process=who,f=verb,key=item</code>.`,
     ),
@@ -86,22 +83,21 @@ Choose “no” if your values are themselves two-element lists.`,
 }
 
 /** A select box with help text. The first choice is the default. */
-function renderSelectField(name: string, label: string, choices: readonly Choice[], help: Content): Markup {
+function renderSelectField(name: UploadField, choices: readonly Choice[], help: Content): Markup {
   const options = choices.map(({ value, text }) => html`<option value="${value}">${text}</option>`);
   return renderFieldWithHelp(
     name,
-    label,
     html`<select name="${name}" aria-describedby="about-${name}">${options}</select>`,
     help,
   );
 }
 
-function renderTextField(name: string, label: string, placeholder: string, help: Content): Markup {
+function renderTextField(name: UploadField, placeholder: string, help: Content): Markup {
   const input = html`<input type="text" name="${name}" maxlength="${INITIAL_CHARS_MAX}" placeholder="${placeholder}"
 autocomplete="off" spellcheck="false" aria-describedby="about-${name}">`;
-  return renderFieldWithHelp(name, label, input, help);
+  return renderFieldWithHelp(name, input, help);
 }
 
-function renderFieldWithHelp(name: string, label: string, field: Markup, help: Content): Markup {
-  return html`<div><label>${label}${field}</label><p class="about" id="about-${name}">${help}</p></div>`;
+function renderFieldWithHelp(name: UploadField, field: Markup, help: Content): Markup {
+  return html`<div><label>${UPLOAD_LABELS[name]}${field}</label><p class="about" id="about-${name}">${help}</p></div>`;
 }

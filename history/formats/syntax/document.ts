@@ -211,7 +211,7 @@ export class DocumentParser {
       return;
     }
     const record = this.#lines.read(text, line);
-    if (record === null && !hasRecords) this.#table = TableParser.fromHeader(text, this.#fields, this.#audit);
+    if (record === null && !hasRecords) this.#table = TableParser.fromHeader(text, line, this.#fields, this.#audit);
     if ((record ?? this.#table) !== null && !this.#reader.isLineUtf8)
       throw new HistoryError(describeInvalidUtf8(text), line);
     if (record !== null) this.#sink.add(record.layout, record.values, line);

@@ -31,12 +31,15 @@ export class TableParser {
   #isFirst = true;
 
   /** The table that this line is the header of. Without a map, it must name a function, and a type or a start. */
-  static fromHeader(line: string, fields: FieldNames, audit: ReadAudit): TableParser | null {
+  static fromHeader(line: string, lineNumber: number, fields: FieldNames, audit: ReadAudit): TableParser | null {
     for (const separator of [...SEPARATORS, BLANKS]) {
-      const names = line.includes(separator) ? (splitCells(line, separator)?.map((cell) => cell.trim()) ?? []) : [];
+      const cells = line.includes(separator) ? splitCells(line, separator) : [];
+      const names = (cells ?? line.replaceAll('"', '').split(separator)).map((cell) => cell.trim());
       // Ordinary prose may contain these words too.
       const isProse = separator === BLANKS && (names.length < 4 || !names.every((name) => fields.isField(name)));
-      if (!isProse && fields.canFormRecord(names)) return new TableParser(names, separator, fields, audit);
+      if (isProse || !fields.canFormRecord(names)) continue;
+      if (cells === null) throw new HistoryError(UNCLOSED_QUOTE, lineNumber);
+      return new TableParser(names, separator, fields, audit);
     }
     for (const separator of fields.isMapped ? SEPARATORS : []) {
       const names = splitCells(line, separator)?.map((cell) => cell.trim()) ?? [];
@@ -97,8 +100,15 @@ export class TableParser {
     if (extra === 0) return cells;
     // A cell too many or too few shifts the columns, unless it is an empty one at the end. The file cannot tell which
     // it was.
-    if (this.#separator === BLANKS || Math.abs(extra) > 1 || cells[names.length] !== undefined)
-      throw new HistoryError(`${cells.length} cells in a table of ${names.length} columns: ${excerpt(text)}`, line);
+    if (this.#separator === BLANKS || Math.abs(extra) > 1 || cells[names.length] !== undefined) {
+      const hint = text.includes('\n')
+        ? '; a quoted cell runs on into the next line, so a closing quote may be missing'
+        : '';
+      throw new HistoryError(
+        `${cells.length} cells in a table of ${names.length} columns: ${excerpt(text)}${hint}`,
+        line,
+      );
+    }
     this.#audit.assume(
       extra > 0
         ? 'rows with one cell more than the header are taken to end in an empty cell'

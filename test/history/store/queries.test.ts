@@ -100,7 +100,7 @@ test('trials are found and summarised by system, outcome, anomaly, bug, time and
     expect(listing.page({ state }, find({ state }).length).next).toBeNull();
   expect(idsOf(listing.latestJudged())).toEqual([own, raft]);
   expect(Object.fromEntries(listing.countByOutcome())).toEqual({ pass: 3, violation: 2, none: 1 });
-  expect(listing.valuesOf('system')).toEqual(['./a.ts', 'raft']);
+  expect(listing.listSystems()).toContainEqual({ system: './a.ts', systemName: 'mine' });
   expect(listing.resolveSystemName('mine')).toBe('./a.ts');
   expect(listing.nameOfSystem('./a.ts')).toBe('mine');
   for (const since of [0, 2]) expect(listing.findTrialOfJob('j', since)).toBe(raft);

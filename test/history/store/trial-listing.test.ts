@@ -78,6 +78,8 @@ describe('the listing of trials', () => {
             const page = listing.page(filter, limit, before);
             expect(page.total).toBe(naive.length);
             expect(page.newer).toBe(paged.length);
+            const previous = listing.page(filter, limit, page.previous).trials.map(({ id }) => id);
+            if (paged.length > 0) expect(previous).toEqual(paged.slice(-limit));
             paged.push(...page.trials.map(({ id }) => id));
             before = page.next;
           } while (before !== null);
