@@ -1,4 +1,4 @@
-/** Uploads a file as the request body and waits for its job. It then opens the trial, or shows the mistake in the form. */
+/** Uploads a file and waits for its job. It then opens the trial, or shows the mistake in the form. */
 
 import { findAdvisedField, replaceFlags, UPLOAD_LABELS, type UploadField } from '../upload-fields.ts';
 import { lockForm, unlockForm } from './submit-once.ts';

@@ -89,7 +89,8 @@ function describeSettings(
     workload: trial.workload ?? '',
     faults: faults === null ? '' : truncate(faults.join(', '), LIST_CHARS_MAX) || 'none',
     'planted bug': trial.bugs.join(', '),
-    commit: truncate(testedCommit(provenance) ?? '', 20),
+    // An upload's provenance has the commit of the service's folder, which the history did not test.
+    commit: file !== null ? '' : truncate(testedCommit(provenance) ?? '', 20),
   };
 }
 

@@ -19,13 +19,18 @@ function blockUntilAnswered(counts: Int32Array): void {
 }
 
 /** Closes a pool between the replies to two tasks, and returns the errors that nobody caught. */
-async function closeBetweenReplies(pool: { close(): Promise<void> }, run: () => Promise<unknown>): Promise<unknown[]> {
+async function closeBetweenReplies<Pool extends { close(): Promise<void> }>(
+  createPool: () => Pool,
+  runOn: (pool: Pool) => Promise<unknown>,
+): Promise<unknown[]> {
   const uncaught = vi.fn();
   process.on('uncaughtExceptionMonitor', uncaught);
   onTestFinished(() => void process.off('uncaughtExceptionMonitor', uncaught));
   const posted = vi.spyOn(Worker.prototype, 'postMessage');
   onTestFinished(() => posted.mockRestore());
-  // The first task starts the thread and is slow.
+  const pool = createPool();
+  const run = () => runOn(pool);
+  // The first task waits for the thread and is slow.
   await run().catch(() => {});
   await Promise.race([run(), run()]).catch(() => {});
   // Blocks the event loop, so that the second reply arrives but stays unread.
@@ -35,14 +40,18 @@ async function closeBetweenReplies(pool: { close(): Promise<void> }, run: () => 
 }
 
 it('a series closes its threads while a reply is on its way', async () => {
-  const threads = new TrialThreadPool(1);
   const spec = parseSpec({ seed: 1, world: 'simulator', nodes: 3, faults: [], timeMs: 200 });
-  expect(await closeBetweenReplies(threads, () => threads.run(spec, 20_000, undefined))).toEqual([]);
+  expect(
+    await closeBetweenReplies(
+      () => new TrialThreadPool(1),
+      (threads) => threads.run(spec, 20_000, undefined),
+    ),
+  ).toEqual([]);
 });
 
 it('the service closes its thread while a reply is on its way', async () => {
-  const tasks = new BackgroundTasks(join(tmpdir(), 'ordeal-missing-folder'));
-  expect(await closeBetweenReplies(tasks, () => tasks.describeVerdict('missing'))).toEqual([]);
+  const createTasks = () => new BackgroundTasks(join(tmpdir(), 'ordeal-missing-folder'));
+  expect(await closeBetweenReplies(createTasks, (tasks) => tasks.describeVerdict('missing'))).toEqual([]);
 });
 
 it('other errors of a pool are still thrown', () => {

@@ -1,5 +1,4 @@
-import { readFileSync, writeFileSync } from 'node:fs';
-import { createRequire } from 'node:module';
+import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { Browser, Page } from 'playwright-core';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
@@ -12,16 +11,12 @@ import { until } from '../../until.ts';
 import { fillResultsFolder } from '../many-trials.ts';
 import { startProxy } from '../proxy.ts';
 import { createScratchFolder, ENDLESS_SPEC, type RunningService, runService, stopAndRemove } from '../running.ts';
-
-const axe = readFileSync(createRequire(import.meta.url).resolve('axe-core/axe.min.js'), 'utf8');
+import { AXE, faultsOfAccess, OVERFLOW } from './presentable.ts';
 
 // Runs in the browser, whose types are not available in this file.
-const OVERFLOW = 'Math.max(0, document.documentElement.scrollWidth - innerWidth)';
 /** Elements that overflow horizontally. */
 const CUT_OFF =
   "[...document.querySelectorAll('main, .scroll, details')].filter((box) => { box.open = true; return box.scrollWidth > box.clientWidth + 1; }).map((box) => box.getAttribute('aria-label') ?? box.tagName)";
-const faultsOfAccess = (...rules: string[]): string =>
-  `axe.run({ exclude: ['iframe'] }, ${JSON.stringify({ resultTypes: ['violations'], ...(rules.length > 0 && { runOnly: rules }) })}).then(({ violations }) => violations.map(({ id, nodes }) => id + ': ' + nodes[0].html))`;
 const DRAWN =
   "[...document.querySelectorAll('canvas[data-trend]')].map((canvas) => canvas.getContext('2d').getImageData(0, 0, canvas.width, canvas.height).data.some((value) => value !== 0))";
 
@@ -92,17 +87,16 @@ const paths = (): [string, string][] => [
   ['queue', '/queue'],
   ['start', '/start'],
   ['upload', '/upload'],
-  ['login', '/login'],
 ];
 
 describe.skipIf(lacks('chromium'))('every page', () => {
   it('passes axe, logs no errors, makes no external requests, and fits: light and dark, wide and on a phone', async () => {
-    const { page, troubles } = await open('/login');
+    const { page, troubles } = await open('/');
     for (const [name, path] of paths()) {
       await page.emulateMedia({ colorScheme: 'light' });
       await page.setViewportSize(DESKTOP);
       await page.goto(service.url + path);
-      await page.evaluate(axe);
+      await page.evaluate(AXE);
       expect(name).toEqual(name);
       expect(await page.evaluate(faultsOfAccess())).toEqual([]);
       // The colour scheme affects only contrast.

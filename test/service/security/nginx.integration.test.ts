@@ -11,9 +11,12 @@ import { expect, it, onTestFinished } from 'vitest';
 import { findProgram } from '../../../systems/installed-server.ts';
 import { scratchDirectory } from '../../history/scratch.ts';
 import { lacks } from '../../needs.ts';
+import { BROWSER_TIMEOUT_MS, follow, launchBrowser } from '../../reports/browser.ts';
 import { findFreePort } from '../../systems/existing/servers.ts';
 import { until } from '../../until.ts';
 import { HISTORY_WITH_UNWRITTEN_READ } from '../api-client.ts';
+import { fillResultsFolder } from '../many-trials.ts';
+import { expectPresentable } from '../pages/presentable.ts';
 import { createScratchFolder, ENDLESS_SPEC, type Job, runService, stopAndRemove } from '../running.ts';
 
 const NAME = 'ordeal.example.org';
@@ -31,7 +34,7 @@ function buildConfiguration(port: number, upstream: string): string {
   return `daemon off; master_process off; pid nginx.pid; events {} http { access_log off; ${folders.join(' ')} ${server} }`;
 }
 
-/** Returns a function that sends a request as a browser on the service's pages does. */
+/** `ask` sends a request as a browser on the service's pages does. */
 async function startNginx(upstream: string) {
   const cwd = scratchDirectory();
   const key = '-newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -keyout ordeal.key';
@@ -59,13 +62,13 @@ async function startNginx(upstream: string) {
     expect(nginx.exitCode).toBeNull();
     return ask('/health').catch(() => false);
   }, 'nginx to listen');
-  return ask;
+  return { ask, url: `https://127.0.0.1:${port}` };
 }
 
 it.skipIf(lacks('linux', 'nginx', 'openssl'))('login, upload and live progress work through nginx', async () => {
   const service = await runService(createScratchFolder(), {}, { token: TOKEN, hostNames: [NAME] });
   onTestFinished(() => stopAndRemove(service));
-  const ask = await startNginx(service.url);
+  const { ask } = await startNginx(service.url);
   expect((await ask('/trials')).statusCode).toBe(401);
 
   const login = await ask(
@@ -94,4 +97,42 @@ it.skipIf(lacks('linux', 'nginx', 'openssl'))('login, upload and live progress w
   await ask('/api/v1/trials', { cookie, 'content-type': 'application/json' }, JSON.stringify({ spec }));
   await until(() => received.includes('event: progress'), 'the progress of the running trial');
   events.destroy();
+});
+
+it.skipIf(lacks('linux', 'nginx', 'openssl', 'chromium'))('a browser logs in and out through nginx', async () => {
+  const directory = createScratchFolder();
+  const [trial] = await fillResultsFolder(directory, 1);
+  const service = await runService(directory, {}, { token: TOKEN });
+  onTestFinished(() => stopAndRemove(service));
+  const { url } = await startNginx(service.url);
+  const browser = await launchBrowser();
+  onTestFinished(() => browser.close());
+  // No authority has signed the test's certificate.
+  const page = await browser.newPage({ ignoreHTTPSErrors: true });
+  page.setDefaultTimeout(BROWSER_TIMEOUT_MS);
+  const logIn = async (token: string): Promise<void> => {
+    await page.getByLabel('Token').fill(token);
+    await follow(page.getByRole('button', { name: 'Log in' }));
+  };
+
+  await page.goto(`${url}/trials?outcome=pass`);
+  expect(await page.getByRole('link', { name: 'Log out' }).count()).toBe(0);
+  await logIn('wrong');
+  expect(await page.getByRole('alert').textContent()).toBe('Wrong token.');
+  await expectPresentable(page);
+  await logIn(` ${TOKEN} `);
+  expect(page.url()).toBe(`${url}/trials?outcome=pass`);
+  expect(await page.context().cookies()).toMatchObject([{ secure: true, httpOnly: true }]);
+
+  // A report is sandboxed, which must not keep its reader from logging out.
+  await follow(page.getByRole('link', { name: trial as string }));
+  await follow(page.getByRole('link', { name: 'Log out' }));
+  await expectPresentable(page);
+  await follow(page.getByRole('button', { name: 'Log out' }));
+  expect(await page.context().cookies()).toEqual([]);
+  for (const path of ['/logout', `/trials/${trial}`, '/trials?outcome=pass']) {
+    await page.goBack();
+    expect(page.url()).toBe(url + path);
+    expect(await page.innerText('h1')).toMatch(/^Log (in|out)$/);
+  }
 });

@@ -84,6 +84,8 @@ test.each([
   ['line 6: a quoted cell starts here and has no closing quote', `${TABLE}write,"3,5,6\nwrite,4,7,8`],
   ['no closing quote', `${TABLE}"write","3,"5","6"`],
   ['no closing quote', `${TABLE}write,"3`],
+  ['line 1: a quoted cell starts here', 'f,"value,start,end\nwrite,3,5,6'],
+  ['a closing quote may be missing', `${TABLE}write,"3,5,6\nwrite,4,7,8"`],
   ['no closing quote', `${TABLE}write,"a,5,6\nwrite,"b,7,8`],
   ['5 cells', `${TABLE}write,3,5,6,7`],
   ['2 cells', `${TABLE}write,3`],
