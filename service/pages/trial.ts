@@ -9,6 +9,7 @@ import { truncate } from '../../runtime/text.ts';
 import { historySourceOf, isImportedHistory } from '../../trial/imported/history-source.ts';
 import { isReplTrial } from '../../trial/repl/record.ts';
 import { toProgressJson } from '../api/schemas.ts';
+import { hasRealTimes } from '../compare.ts';
 import { listFailuresShownOnlyBy } from '../failures.ts';
 import type { Job } from '../queue/jobs.ts';
 import { notesOf } from '../queue/tasks.ts';
@@ -22,6 +23,7 @@ import {
   renderOutcome,
   renderTimestamp,
   renderTrialLink,
+  type Visitor,
 } from './layout.ts';
 
 const NOTES_SHOWN = 20;
@@ -33,12 +35,12 @@ export function shouldShowReport(trialService: TrialService, id: string): boolea
 }
 
 /** Renders the navigation bar above a report. The bar has no icon, because reports are not allowed to load images. */
-export function renderReportNavigation(trialService: TrialService, id: string, readOnly: boolean): Markup {
-  const manage = html`<a class="manage" href="/trials/${id}/manage">${readOnly ? 'Download' : 'Rerun, download …'}</a>`;
+export function renderReportNavigation(trialService: TrialService, id: string, visitor: Visitor): Markup {
+  const manage = html`<a class="manage" href="/trials/${id}/manage">${visitor.readOnly ? 'Download' : 'Rerun, download …'}</a>`;
   const nightlyRun = trialService.findNightlyRun(id);
   return renderNavigation(
     '/trials',
-    readOnly,
+    visitor,
     null,
     html`${nightlyRun && renderNightlyRunLink(nightlyRun.id)}${manage}`,
   );
@@ -70,7 +72,6 @@ ${renderSpec(row)}`;
 /** `failure` is the error of the trial's last job, if no job is active. */
 function renderHeader(row: TrialRow, bugs: readonly string[], sentence: string | null, failure: string | null): Markup {
   const source = historySourceOf(row);
-  const hasNoTimes = source?.notation?.traits?.timeless === true;
   const systemLabel = [describeTrialSystem(row), row.world, row.workload].filter((part) => part !== null).join(' · ');
   const headline =
     sentence ??
@@ -90,7 +91,7 @@ function renderHeader(row: TrialRow, bugs: readonly string[], sentence: string |
       [bugs.length === 1 ? 'Planted bug' : 'Planted bugs', bugs.join(', ')],
       ['Seed', row.seed],
       ['Started (UTC)', renderTimestamp(row.startedAt)],
-      ['Lasted', hasNoTimes || row.durationNs === null ? null : formatDuration(row.durationNs)],
+      ['Lasted', !hasRealTimes(row) || row.durationNs === null ? null : formatDuration(row.durationNs)],
     ],
     'facts',
   );
@@ -121,14 +122,15 @@ export function renderLivePanel(trialService: TrialService, job: Job): Markup {
   const roles = Object.entries(progress?.roles ?? {}).map(
     ([node, role]) => html`<li class="role ${role}"><b>${node}</b> ${role}</li>`,
   );
+  const activity = html`${counters}
+<ul class="roles" data-live="roles" aria-label="Roles of the nodes">${roles}</ul>
+<p>Faults now: ${renderLiveValue('faults', progress?.faults.join('; ') || 'none')}</p>
+<div class="chart-box js-only"><canvas data-live="chart" role="img" aria-label="Operations per second while the trial runs"></canvas></div>`;
   return html`<section class="live" id="live" data-job="${job.number}" data-after="${replayAfterId}" aria-labelledby="live-title"><h2 id="live-title">Live</h2>
 <p class="live-violation" role="alert" data-live="violation">${events.findViolationText(job.number)}</p>
 <p class="live-state" role="status"><b data-live="state">${job.state}</b> ${renderLiveValue('phase', phase)}
 ${renderLiveValue('elapsed', progress === null ? '' : formatDuration(progress.elapsedMs * 1e6))}</p>
-${counters}
-<ul class="roles" data-live="roles" aria-label="Roles of the nodes">${roles}</ul>
-<p>Faults now: ${renderLiveValue('faults', progress?.faults.join('; ') || 'none')}</p>
-<div class="chart-box js-only"><canvas data-live="chart" role="img" aria-label="Operations per second while the trial runs"></canvas></div>
+${job.task.kind === 'trial' ? activity : null}
 <noscript><p class="note">Without JavaScript, reload this page to update it.</p></noscript></section>`;
 }
 
@@ -137,7 +139,9 @@ function renderActions(trialService: TrialService, row: TrialRow, activeJob: Job
   const buttons: Markup[] = [];
   if (activeJob !== null)
     buttons.push(
-      renderActionButton(`/queue/${activeJob.number}/cancel`, activeJob.state === 'running' ? 'End it now' : 'Cancel'),
+      activeJob.state === 'running'
+        ? renderActionButton(`/queue/${activeJob.number}/end`, 'End it now')
+        : renderActionButton(`/queue/${activeJob.number}/cancel`, 'Cancel'),
     );
   if (row.state !== 'running' && activeJob === null) {
     buttons.push(
