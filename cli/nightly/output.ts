@@ -59,7 +59,7 @@ export function printNightlyRun(page: NightlyPage, flags: NightlyOutputFlags): v
   const outcome = nightlyOutcomeOf(nightlyRun);
   if (flags.json) {
     const { id, date, plan, commit } = nightlyRun;
-    const failures = page.failures.map((failure) => buildFailureJson(nightlyRun, failure, flags.out));
+    const failures = page.failures.map((failure) => buildFailureJson(failure, flags.out));
     const exitCode = nightlyExitCodeOf(nightlyRun);
     const sentence = describeNightlyRun(nightlyRun);
     printJson({

@@ -3,7 +3,13 @@
 import { join } from 'node:path';
 import { describeSkippedItems, listAllGaps, listNightlyNotes, type NightlyNote } from '../../reports/nightly/notes.ts';
 import { nightlyOutcomeOf } from '../../reports/nightly/outcome.ts';
-import { type FailureOutline, outlineFailure } from '../../reports/nightly/outline.ts';
+import {
+  type FailureGroup,
+  type FailureOutline,
+  listCommitLines,
+  outlineFailure,
+  outlineFailureGroups,
+} from '../../reports/nightly/outline.ts';
 import type { NightlyPage } from '../../reports/nightly/page-data.ts';
 import { formatNightlyHeadline } from '../../reports/nightly/sentence.ts';
 import { isExcused } from '../../reports/nightly/trends.ts';
@@ -21,7 +27,7 @@ const ROW_LABELS: { readonly [label in NightlyNote['label']]: string } = {
   'not finished': 'stopped',
   'not shrunk': 'shrink',
   expected: 'expects',
-  closed: 'closed',
+  fixed: 'fixed',
 };
 
 export function formatNightlyRun(page: NightlyPage, flags: NightlyOutputFlags): string {
@@ -29,9 +35,10 @@ export function formatNightlyRun(page: NightlyPage, flags: NightlyOutputFlags): 
   const { out, verbose } = flags;
   const result: Result = {
     headline: `${nightlyOutcomeOf(run).toUpperCase()}  ${formatNightlyHeadline(run)}`,
-    failures: failures
-      .filter((failure) => verbose || !isExcused(failure))
-      .map((failure) => buildFailureResult(outlineFailure(run, failure, out))),
+    failures: [
+      ...outlineFailureGroups(page, out).flatMap(buildGroupResults),
+      ...failures.filter((one) => verbose && isExcused(one)).map((one) => buildFailureResult(outlineFailure(one, out))),
+    ],
     notes: listNightlyNotes(page).flatMap(({ label, line, details }) =>
       labelRows(ROW_LABELS[label], verbose && details.length > 0 ? details : [line]),
     ),
@@ -43,8 +50,15 @@ export function formatNightlyRun(page: NightlyPage, flags: NightlyOutputFlags): 
   return formatResult(result, flags);
 }
 
-function buildFailureResult(outline: FailureOutline): Result {
-  const { id, name, place, state, headline, whyOpen, expectation, repro, steps, details, bisect, sightings } = outline;
+function buildGroupResults(group: FailureGroup): Result[] {
+  const { heading, bisect } = group;
+  const failures = group.failures.map((failure) => buildFailureResult(failure, bisect !== null));
+  if (heading === null) return failures;
+  return [{ headline: heading, script: listCommitLines(group), next: [['bisect', bisect]] }, ...failures];
+}
+
+function buildFailureResult(outline: FailureOutline, foldsRepro = false): Result {
+  const { id, name, place, state, headline, whyOpen, expectation, repro, steps, details, sightings } = outline;
   const seenIn = sightings.map(({ item, sentence }) => (sentence === null ? item.id : `${item.id}: ${sentence}`));
   return {
     headline: `${name}: ${headline}`,
@@ -53,7 +67,7 @@ function buildFailureResult(outline: FailureOutline): Result {
       ['failure', `${id}, ${state}, in ${place}${expectation ? `; ${expectation}` : ''}`],
       ...labelRows('open', whyOpen === null ? [] : [whyOpen]),
     ],
-    details: [...details, ['bisect', bisect], ...labelRows('seen in', seenIn)],
-    next: [['again', repro]],
+    details: [...details, ['again', foldsRepro && repro], ...labelRows('seen in', seenIn)],
+    next: [['again', !foldsRepro && repro]],
   };
 }

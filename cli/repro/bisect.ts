@@ -2,19 +2,28 @@
 
 import { EXIT_INTERRUPTED } from '../../history/outcome.ts';
 import { describeHistoryChange } from '../../history/store/changed-history.ts';
-import type { ResultsDatabase } from '../../history/store/results-database.ts';
+import { openResultsDatabase, type ResultsDatabase } from '../../history/store/results-database.ts';
 import type { TrialRow } from '../../history/store/stored-trial.ts';
 import { escapeToOneLine } from '../../runtime/escape-invisible.ts';
-import { type BisectVerdict, runBisectStep } from '../../series/repro/bisect.ts';
+import { toRecordedFailure } from '../../series/failure/failure.ts';
+import { readFailureFile } from '../../series/failure/load.ts';
+import {
+  type BisectOptions,
+  type BisectVerdict,
+  runBisectStep,
+  runBisectStepOfSpec,
+} from '../../series/repro/bisect/step.ts';
 import { listViolationBundles } from '../../series/repro/nightly-output.ts';
 import { resolveInput } from '../../series/resolve-input.ts';
 import { isImportedHistory } from '../../trial/imported/history-source.ts';
 import { InputError } from '../../trial/input-error.ts';
 import { findLaterBuildCommand, findStaleProgram, isMarkedGood } from '../../trial/project/bisection.ts';
 import type { ProjectFlags } from '../../trial/project/project.ts';
-import { type LoadedTrial, loadTrial } from '../../trial/project/recorded.ts';
+import { loadSpec, loadTrial } from '../../trial/project/recorded.ts';
 import { toProjectPath } from '../../trial/project/root.ts';
 import { isReplTrial } from '../../trial/repl/record.ts';
+import type { WithDefinitions } from '../../trial/spec/definitions.ts';
+import { parseSpec } from '../../trial/spec/spec.ts';
 import { parseStoredVerdict } from '../../trial/stored.ts';
 import { oracleOf } from '../../trial/verdict/oracle.ts';
 import { BuildError, buildStore } from '../build.ts';
@@ -45,15 +54,37 @@ export async function reproForBisect(reference: string, flags: BisectFlags): Pro
   const [first = reference, ...others] = listViolationBundles(reference) ?? [];
   if (others.length > 0)
     throw new InputError(`--bisect follows one failure; name one of ${[first, ...others].join(', ')}`);
+  const record = readFailureFile(first);
+  if (record !== null) {
+    using database = openResultsDatabase(flags.store, 'write');
+    return await judgeCommit(record.fingerprint.id, flags, async (options) => {
+      const spec = parseSpec(await loadSpec(record.spec, flags));
+      if (!options.isBuilt) requireFreshPrograms(spec);
+      return runBisectStepOfSpec(database, toRecordedFailure(record, spec), options);
+    });
+  }
   const input = await resolveInput(first, flags);
   if (input.kind !== 'trial' && input.kind !== 'bundle')
     throw new InputError(`--bisect needs a trial or a bundle that failed, and ${reference} is a ${input.kind}`);
   using database = openDatabaseFor(flags.store, input);
   const trial = findOrImportTrial(database, input);
   requireFailedCheck(database, trial);
+  return await judgeCommit(trial.id, flags, async (options) => {
+    const loaded = await loadTrial(database, trial, flags);
+    if (!options.isBuilt) requireFreshPrograms(loaded.trial);
+    return runBisectStep(database, loaded, options);
+  });
+}
+
+/** Builds the commit, calls `runStep`, and prints its verdict. */
+async function judgeCommit(
+  name: string,
+  flags: BisectFlags,
+  runStep: (options: BisectOptions & { readonly isBuilt: boolean }) => Promise<BisectVerdict>,
+): Promise<number> {
   const printVerdict = (verdict: BisectVerdict): number => {
-    if (flags.json) printJson({ trial: trial.id, ...verdict });
-    else print(`${trial.id}: ${verdict.commit}: ${escapeToOneLine(verdict.why)}\n`);
+    if (flags.json) printJson({ trial: name, ...verdict });
+    else print(`${name}: ${verdict.commit}: ${escapeToOneLine(verdict.why)}\n`);
     if (verdict.commit === 'skip' && isMarkedGood()) throw new Error(UNCONFIRMED_GOOD_COMMIT);
     return EXIT_CODES[verdict.commit];
   };
@@ -67,9 +98,7 @@ export async function reproForBisect(reference: string, flags: BisectFlags): Pro
   const line = createTimedStatusLine(process.stderr, flags);
   const onProgress = (text: string, stage: string): void => line.show(() => text, flags.verbose ? text : stage);
   return await withInterruptibleRunner({ max: threads, showsOutput: true }, async (runner, signal) => {
-    const verdict = await loadTrial(database, trial, flags)
-      .then((loaded) => (isBuilt ? loaded : requireFreshPrograms(loaded)))
-      .then((loaded) => runBisectStep(database, loaded, { runner, signal, tries, onProgress, atOnce: threads }))
+    const verdict = await runStep({ runner, signal, tries, onProgress, atOnce: threads, isBuilt })
       .catch(skipUnusableCommit)
       .finally(line.clear);
     return signal.aborted ? EXIT_INTERRUPTED : printVerdict(verdict);
@@ -77,7 +106,7 @@ export async function reproForBisect(reference: string, flags: BisectFlags): Pro
 }
 
 /** Throws InputError if the trial failed no check, or cannot be run again. */
-function requireFailedCheck(database: ResultsDatabase, trial: TrialRow): void {
+export function requireFailedCheck(database: ResultsDatabase, trial: TrialRow): void {
   const change = describeHistoryChange(database, trial);
   if (change !== null) throw new InputError(`the record was changed: ${change}`);
   if (isImportedHistory(trial) || isReplTrial(trial))
@@ -87,9 +116,9 @@ function requireFailedCheck(database: ResultsDatabase, trial: TrialRow): void {
 }
 
 /** Stops the bisection if every step would test the same program, whatever the commit. */
-function requireFreshPrograms(loaded: LoadedTrial): LoadedTrial {
-  const stale = findStaleProgram(loaded.trial.definitions?.files ?? []);
-  if (stale === undefined) return loaded;
+function requireFreshPrograms({ definitions }: WithDefinitions): void {
+  const stale = findStaleProgram(definitions?.files ?? []);
+  if (stale === undefined) return;
   throw new Error(
     `${toProjectPath(stale)} is not in git and was not built for this commit: add --build COMMAND, ` +
       `or "build" to ordeal.yaml; if it is up to date, add --build ""`,

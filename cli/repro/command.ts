@@ -3,20 +3,23 @@
  * trial and compares the results. series/repro/reproduce.ts makes the runs.
  */
 
+import { existsSync } from 'node:fs';
 import { Command, Option } from 'commander';
-import { EXIT_INTERRUPTED, exitCodeOf, WORST_FIRST } from '../../history/outcome.ts';
+import { EXIT_INTERRUPTED, exitCodeOf, WORST_FIRST, worstOf } from '../../history/outcome.ts';
 import { describeHistoryChange } from '../../history/store/changed-history.ts';
 import type { ResultsDatabase } from '../../history/store/results-database.ts';
 import { originalOf, type TrialRow } from '../../history/store/stored-trial.ts';
+import type { TrialOutcome } from '../../history/trial-records.ts';
 import { summarizeVerdict } from '../../reports/trial/sentence/short-verdict.ts';
 import { describeTrialVerdict } from '../../reports/trial/sentence/verdict.ts';
 import { ordealCommand } from '../../runtime/shell-quoting.ts';
 import type { RecordedFailure } from '../../series/failure/failure.ts';
-import { readRecordedFailure, saveFailureRate } from '../../series/failure/stored.ts';
+import { readFailureFile } from '../../series/failure/load.ts';
+import { readRecordedFailure, readTrialFailure, saveFailureRate } from '../../series/failure/stored.ts';
 import { closeAfterRepro } from '../../series/failure/update-list.ts';
 import { describeVersionChange, suggestNewDate } from '../../series/repro/differences.ts';
 import { keepAnomalyName } from '../../series/repro/keep-anomaly-name.ts';
-import { listViolationBundles } from '../../series/repro/nightly-output.ts';
+import { findViolationBundles } from '../../series/repro/nightly-output.ts';
 import { requireDebuggable } from '../../series/repro/replay-under-debugger.ts';
 import { reproduceTrial } from '../../series/repro/reproduce.ts';
 import { isCodeUnchanged } from '../../series/repro/unchanged-code.ts';
@@ -28,6 +31,7 @@ import { isImportedHistory } from '../../trial/imported/history-source.ts';
 import { InputError } from '../../trial/input-error.ts';
 import { formatNextStep } from '../../trial/next-step.ts';
 import { type LoadedTrial, loadTrial } from '../../trial/project/recorded.ts';
+import { findFromAbove } from '../../trial/project/root.ts';
 import { PROCESS_TRIES } from '../../trial/repro-rate.ts';
 import { parseIntegerFlag, parseListFlag } from '../../trial/spec/flag-values.ts';
 import { parseStoredVerdict } from '../../trial/stored.ts';
@@ -49,12 +53,14 @@ import { formatResult } from '../output/result.ts';
 import { findOrImportTrial, openDatabaseFor } from '../trial-argument.ts';
 import { type BisectFlags, reproForBisect } from './bisect.ts';
 import { debugTrial } from './debug.ts';
+import { findFirstBadCommit } from './find-commit.ts';
 import { buildTrialFlags, isWorthShrinking, TRIES_MAX } from './next-step.ts';
 import { reproduceInOtherWorld } from './other-world.ts';
-import { buildReproJson, formatReproSummary, formatVerdict } from './output.ts';
+import { buildReproJson, formatReproSummary, formatReproTotal, formatVerdict } from './output.ts';
 
 interface ReproFlags extends BisectFlags {
   readonly bisect?: boolean;
+  readonly bisectFrom?: string;
   readonly debug?: number | true;
   readonly without?: string[];
   readonly world?: WorldKind;
@@ -84,8 +90,8 @@ const EXAMPLES: readonly HelpExample[] = [
   { command: 'ordeal repro spec.json', explanation: 'Run a spec once as a baseline, then compare reruns with it' },
   { command: 'ordeal repro history.edn', explanation: 'Judge a history again, without running anything' },
   {
-    command: 'git bisect run npx ordeal repro failure.ordeal --bisect',
-    explanation: 'Find the commit that introduced a failure',
+    command: 'ordeal repro failure.ordeal --bisect-from v1.2',
+    explanation: 'Find the commit since v1.2 that introduced a failure',
   },
 ];
 
@@ -95,7 +101,8 @@ exit code is 1 if any run shows a violation, and 0 if the failure is gone. It is
 because they lacked the failure's faults or operations. It is 4 if the record was modified, its verdict has changed, or
 a simulated trial did not reproduce with the same code.
 It is 2 if no run fails, but the code is still the one that failed, or --world names the other world. Neither
-shows that the failure is fixed.`;
+shows that the failure is fixed.
+With --bisect-from, it is 0 if the commit was found, and 2 if not.`;
 
 export function createReproCommand(setExitCode: (exitCode: number) => void): Command {
   const command = addRerunFlags(new Command('repro'))
@@ -123,6 +130,12 @@ export function createReproCommand(setExitCode: (exitCode: number) => void): Com
     )
     .option('--threads <n>', 'the most runs at once (default: 1)', parseThreadsFlag)
     .addOption(
+      new Option(
+        '--bisect-from <commit>',
+        'find the commit that introduced the failure after this good one, in a temporary worktree',
+      ).conflicts(['without', 'world', 'bisect', 'debug', 'expect']),
+    )
+    .addOption(
       new Option('--bisect', 'for "git bisect run": exit with 0 if good, 1 if bad, 125 to skip, 128 to stop').conflicts(
         'without',
       ),
@@ -147,18 +160,27 @@ async function runRepro(reference: string, flags: ReproFlags): Promise<number> {
   const { tries = 1 } = flags;
   if (tries < 1 || tries > TRIES_MAX) throw new InputError(`--tries: give 1 to ${TRIES_MAX}`);
   if (typeof flags.debug === 'number' && flags.debug < 1) throw new InputError('--debug: events are numbered from 1');
-  return withZipUnpacked(reference, (unpacked) => (flags.bisect ? reproForBisect : reproduceAll)(unpacked, flags));
+  const { bisect, bisectFrom } = flags;
+  return withZipUnpacked(reference.includes('/') ? findFromAbove(reference) : reference, (unpacked) =>
+    bisectFrom === undefined
+      ? (bisect ? reproForBisect : reproduceAll)(unpacked, flags)
+      : findFirstBadCommit(reference, unpacked, bisectFrom, flags),
+  );
 }
 
 async function reproduceAll(reference: string, flags: ReproFlags): Promise<number> {
   if (!isHistoryFile(reference)) await buildStore(flags);
-  const bundles = listViolationBundles(reference);
+  const bundles = findViolationBundles(reference);
   if (bundles === null) return reproduceInput(reference, flags);
   if (flags.debug) throw new InputError(`--debug: name one bundle in ${reference}`);
-  const codes: number[] = [];
-  for (const bundle of bundles) if (!codes.includes(EXIT_INTERRUPTED)) codes.push(await reproduceInput(bundle, flags));
-  const worstFirst = WORST_FIRST.map(exitCodeOf);
-  return [EXIT_INTERRUPTED, ...worstFirst].find((code) => codes.includes(code)) ?? 0;
+  const outcomes = new Map<string, TrialOutcome>();
+  for (const [id, bundle] of bundles) {
+    const code = await reproduceInput(bundle, flags);
+    if (code === EXIT_INTERRUPTED) return code;
+    outcomes.set(id, WORST_FIRST.find((outcome) => exitCodeOf(outcome) === code) ?? 'broken');
+  }
+  if (outcomes.size > 1 && !flags.json) print(formatReproTotal(outcomes));
+  return exitCodeOf(worstOf([...outcomes.values()]));
 }
 
 async function reproduceInput(reference: string, flags: ReproFlags): Promise<number> {
@@ -182,7 +204,8 @@ async function reproduceInput(reference: string, flags: ReproFlags): Promise<num
   if (interrupted) return EXIT_INTERRUPTED;
   const entry = input.oracle ? { ...input.failure, oracle: input.oracle, spec: input.spec } : undefined;
   const trial = { ...database.getTrial(id), definitions: input.spec.definitions };
-  return await reproduceRecord(database, { trial, changes: [], tally, entry }, flags);
+  const failureId = existsSync(reference) ? readFailureFile(reference)?.fingerprint.id : reference;
+  return await reproduceRecord(database, { trial, changes: [], tally, entry, failureId }, flags);
 }
 
 /** A history file can be judged again, but not rerun. */
@@ -221,13 +244,15 @@ function refuseRecord(trial: TrialRow, problem: string, flags: ReproFlags): numb
 interface RecordToReproduce extends LoadedTrial {
   /** Set if the trial is a fresh run of this corpus entry. */
   readonly entry?: RecordedFailure | undefined;
+  /** The id of that entry, if it is a failure's record. */
+  readonly failureId?: string | undefined;
   /** Counts every trial that the command runs. */
   readonly tally: Tally;
 }
 
 async function reproduceRecord(
   database: ResultsDatabase,
-  { trial, changes, entry, tally }: RecordToReproduce,
+  { trial, changes, entry, failureId, tally }: RecordToReproduce,
   flags: ReproFlags,
 ): Promise<number> {
   const historyChange = describeHistoryChange(database, trial);
@@ -301,6 +326,7 @@ async function reproduceRecord(
     ...(decisiveRun && { decisiveRun }),
     isWorthShrinking: isWorthShrinking(database, trial),
     sentence,
+    failureId: entry ? failureId : readTrialFailure(database, trial)?.fingerprint.id,
     title,
     trial,
     oracle,

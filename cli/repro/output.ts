@@ -4,6 +4,7 @@
  */
 
 import { createGap, type Gap, textsOf } from '../../history/gaps/gap.ts';
+import { worstOf } from '../../history/outcome.ts';
 import type { TrialRow } from '../../history/store/stored-trial.ts';
 import type { TrialOutcome } from '../../history/trial-records.ts';
 import { appendTestedSystem, describeTrialSystem } from '../../reports/tested-system.ts';
@@ -31,6 +32,7 @@ export interface ReproSummary extends Reproduction {
   readonly trial: TrialRow;
   /** The check that the recorded trial failed. */
   readonly oracle: Oracle | null;
+  readonly failureId?: string | undefined;
   /** The name of the recorded failure. */
   readonly title: string;
   /** The verdict of the decisive run as its report has it, if that run failed and was stored. */
@@ -166,6 +168,7 @@ function formatLogsCommand(summary: ReproSummary): string | null {
 
 /** The anomaly's sentence, or why the reruns proved nothing, or how sure it is that the failure is gone. */
 function explainOutcome({
+  trial,
   recurrence,
   decisiveRun,
   sentence,
@@ -178,7 +181,8 @@ function explainOutcome({
   // The headline has the name already, unless this is another anomaly. A verbose sentence begins with it.
   const name = decisiveRun.title === title || (flags.verbose && sentence) ? undefined : decisiveRun.title;
   const failure = describeFailure({ title: name, summary: sentence ?? decisiveRun.summary });
-  return `seed ${decisiveRun.seed}: ${recurrence?.outcome === 'vacuous' ? recurrence.why : failure}`;
+  const seed = decisiveRun.seed === trial.seed ? '' : `with seed ${decisiveRun.seed}: `;
+  return `${seed}${recurrence?.outcome === 'vacuous' ? recurrence.why : failure}`;
 }
 
 function listGaps(summary: ReproSummary): Gap[] {
@@ -211,6 +215,7 @@ export function formatReproSummary(summary: ReproSummary): string {
     {
       headline: appendTestedSystem(formatVerdict(outcome, verdict), describeTrialSystem(trial)),
       notes: [
+        ['failure', summary.failureId],
         ['why', worse && describeFailure(worse)],
         ['why', explainOutcome(summary)],
         ...(rejudged.agrees ? [] : [rejudgedRow]),
@@ -220,10 +225,11 @@ export function formatReproSummary(summary: ReproSummary): string {
         ['trace', summary.sameTrace !== null && !hasDrifted(trial, summary.oracle) && describeTrace(summary)],
         ['nearby', nearbyRate && `the same in ${describeRate(nearbyRate.same, nearbyRate.tries, 'seed')}`],
         ['differs', summary.environmentDifferences.map(({ text }) => text).join('; ')],
-        ['trial', trial.id],
+        ['trial', summary.failureId === undefined && trial.id],
       ],
       gaps: listGaps(summary),
       details: [
+        ['trial', trial.id],
         ...rateRows,
         rejudgedRow,
         ['kept', reportPath && `the rate is stored with the trial and shown in its report: ${reportPath}`],
@@ -238,12 +244,24 @@ export function formatReproSummary(summary: ReproSummary): string {
   );
 }
 
+/** Sums up the reruns of a nightly run's failures, by their ids. */
+export function formatReproTotal(outcomes: ReadonlyMap<string, TrialOutcome>): string {
+  const labelOf = (outcome: TrialOutcome) =>
+    outcome === 'violation' ? 'still failing' : outcome === 'pass' ? 'gone' : 'undecided';
+  const groups = Map.groupBy(outcomes, ([, outcome]) => labelOf(outcome));
+  const counts = [...groups].map(
+    ([label, group]) => `${group.length} ${label} (${group.map(([id]) => id).join(', ')})`,
+  );
+  return `\n${formatVerdict(worstOf([...outcomes.values()]), `of ${outcomes.size} failures: ${counts.join('; ')}`)}\n`;
+}
+
 export function buildReproJson(summary: ReproSummary): object {
   const { trial, rejudged, warning, rate, recurrence, recorded, sameTrace } = summary;
   const nearby = findNearbyViolation(summary);
   const recurrences = recurrence?.answer === 'recurs' ? 1 : 0;
   return {
     trial: trial.id,
+    failure: summary.failureId ?? null,
     system: trial.system,
     outcome: summary.outcome,
     failures: summary.failures.map((failure) => ({

@@ -49,7 +49,7 @@ export const GAPS = {
   ],
   faults: ({ list }: Missing) => [
     `untested faults: ${list}`,
-    'add them to the faults, or test longer if they are among them',
+    'add them to the faults, or test longer',
   ],
   scenarios: ({ list }: Missing) => [`untested scenarios: ${list}`, 'hunt with a longer --budget'],
   items: ({ list }: Missing) => [`left out: ${list}`, 'raise --budget'],

@@ -19,7 +19,9 @@ export function upgradeNight(stored: unknown): unknown {
   const replays = listOf(run.replays)
     .map(fieldsOf)
     .flatMap(({ isSetAside, stalledRunsLeft: _, ...replay }) => (isSetAside ? [] : [replay]));
-  return { ...run, items, ...(Array.isArray(run.replays) && { replays }) };
+  // The project's folder was needed only for a shell command that bisected.
+  const { folder: _, ...kept } = run;
+  return { ...kept, items, ...(Array.isArray(run.replays) && { replays }) };
 }
 
 /** Two kinds of gap were lists of their own. */

@@ -25,14 +25,14 @@ export function formatAnnotations(page: NightlyPage): string[] {
   const errors = isGreen ? [] : [formatWorkflowCommand('error', `Ordeal: ${outcome}`, formatNightlyHeadline(run))];
   const warnings = page.hasEarlierRuns ? [] : [formatWorkflowCommand('warning', 'Ordeal', capitalize(NO_EARLIER_RUNS))];
   for (const failure of failures) {
-    const { example, name, headline, whyOpen, expectation, repro, details, sightings } = outlineFailure(run, failure);
+    const { id, example, name, headline, whyOpen, expectation, repro, details, sightings } = outlineFailure(failure);
     const isError = ['violation', 'broken'].includes(effectiveOutcomeOf(example));
     const othersNote = sightings.length === 1 ? '' : ` (and ${sightings.length - 1} more like it)`;
     const lines = [`${example.id}: ${headline}${othersNote}`, whyOpen, expectation, repro && `Again: ${repro}`];
     const text = [...lines.filter(Boolean), ...details.map(([label, line]) => `${capitalize(label)}: ${line}`)].join(
       '\n',
     );
-    (isError ? errors : warnings).push(formatWorkflowCommand(isError ? 'error' : 'warning', name, text));
+    (isError ? errors : warnings).push(formatWorkflowCommand(isError ? 'error' : 'warning', `${name} [${id}]`, text));
   }
   return [...limitAnnotations(errors, 'error'), ...limitAnnotations(warnings, 'warning')];
 }

@@ -1,22 +1,20 @@
 /**
- * Renders the top of a nightly run's page and of the service's overview: the verdict in one sentence, what was not
- * tested, and each failure with its command.
+ * Renders the top of a nightly run's page and of the service's overview: the verdict in one sentence, the
+ * failures with the commits in which they began, and what was not tested.
  */
 
-import type { NightlyItem, NightlyRun } from '../../history/store/nightly-run.ts';
+import type { NightlyItem } from '../../history/store/nightly-run.ts';
 import { truncate } from '../../runtime/text.ts';
 import { type Content, html, type Markup } from '../escape.ts';
 import { renderRankedGaps } from '../gaps.ts';
 import { renderOutcomeBadge } from '../outcome-badge.ts';
 import { renderCollapsed, renderCopyableCommand, renderList, renderParagraph } from '../parts.ts';
 import { capitalize } from '../wording.ts';
-import { HOW_TO_BISECT } from './commit-range.ts';
 import { describeSkippedItems, listAllGaps, listNightlyNotes, type NightlyNote } from './notes.ts';
 import { nightlyOutcomeOf } from './outcome.ts';
-import { outlineFailure } from './outline.ts';
+import { COMMITS_SHOWN_MAX, type FailureGroup, type FailureOutline, outlineFailureGroups } from './outline.ts';
 import type { NightlyPage } from './page-data.ts';
 import { formatNightlyHeadline } from './sentence.ts';
-import { isExcused, type NightlyFailure } from './trends.ts';
 
 /** Links that differ between the index file and the service. Each is null if the reader cannot reach its target. */
 export interface NightlyLinks {
@@ -46,9 +44,8 @@ ${renderNotesAndFailures(page, links)}
 }
 
 export function renderNotesAndFailures(page: NightlyPage, links: NightlyLinks): Content {
-  const unexpected = page.failures.filter((failure) => !isExcused(failure));
   return [
-    unexpected.map((failure) => renderFailure(page.run, failure, links)),
+    outlineFailureGroups(page).map((group) => renderGroup(group, links)),
     listNightlyNotes(page).map(renderNote),
     renderRankedGaps(listAllGaps(page), describeSkippedItems(page.run)),
   ];
@@ -61,10 +58,21 @@ function renderNote({ label, line, details }: NightlyNote): Markup | null {
   return renderCollapsed(text, renderList(details), 'run-note') ?? renderParagraph(text, 'run-note');
 }
 
-export function renderFailure(run: NightlyRun, failure: NightlyFailure, links: NightlyLinks): Markup {
-  const outline = outlineFailure(run, failure);
-  const { id, name, place, state, headline, whyOpen, expectation, example, steps, details, bisect, sightings } =
-    outline;
+function renderGroup({ heading, commits, unlisted, bisect, failures }: FailureGroup, links: NightlyLinks): Markup {
+  const lines = commits.map(({ commit, title }) => html`<code>${commit}</code> <span>${title}</span>`);
+  const earlier = [
+    renderList(lines.slice(COMMITS_SHOWN_MAX), 'commits'),
+    unlisted === 0 ? null : renderParagraph(`and ${unlisted} more`, 'note'),
+  ];
+  return html`<div class="failure-group">${heading && html`<h2>${heading}</h2>`}
+${renderList(lines.slice(0, COMMITS_SHOWN_MAX), 'commits')}
+${renderCollapsed('Earlier commits', earlier)}
+${bisect && [renderParagraph('To find the commit, type this in your clone:'), renderCopyableCommand(bisect, `bisect ${failures[0]?.id}`)]}
+${failures.map((failure) => renderFailure(failure, links, bisect !== null))}</div>`;
+}
+
+export function renderFailure(outline: FailureOutline, links: NightlyLinks, foldsRepro = false): Markup {
+  const { id, name, place, state, headline, whyOpen, expectation, example, steps, details, sightings } = outline;
   const report = links.report(example);
   const items = sightings
     .slice(0, ITEMS_MAX)
@@ -77,16 +85,16 @@ export function renderFailure(run: NightlyRun, failure: NightlyFailure, links: N
   const script = steps.length === 0 ? null : html`<pre tabindex="0">${steps.join('\n')}</pre>`;
   const folded = [
     details.map(([label, text]) => renderParagraph(renderLabelled(label, text))),
-    bisect && [renderCopyableCommand(bisect, `bisect ${id}`), renderParagraph(HOW_TO_BISECT, 'note')],
+    foldsRepro ? links.renderRepro(example) : null,
     renderList(items),
   ];
-  return html`<article class="failure ${whyOpen === null ? failure.fingerprint.outcome : example.outcome}" id="failure-${id}">
+  return html`<article class="failure ${whyOpen === null ? (example.fingerprint ?? example).outcome : example.outcome}" id="failure-${id}">
 <div class="failure-line"><h2>${report === null ? name : html`<a href="${report}">${name}</a>`}</h2>
 <span class="failure-state is-${state}">${state}</span> <small>in ${place} · <code>${id}</code></small></div>
 ${renderParagraph(headline)}
 ${renderParagraph(whyOpen, 'why-open')}
 ${renderParagraph(expectation && capitalize(expectation))}
-${links.renderRepro(example)}
+${foldsRepro ? null : links.renderRepro(example)}
 ${renderCollapsed('Script', script)}
 ${renderCollapsed('Details', folded)}</article>`;
 }

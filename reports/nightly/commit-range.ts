@@ -1,12 +1,11 @@
 /**
- * Works out from the nightly runs' records between which commits a violation began, and builds the `git bisect` command
+ * Works out from the nightly runs' records between which commits a violation began, and builds the command
  * that finds the commit. A failure is recognised across runs by its fingerprint.
  */
 
 import type { NightlyItem, NightlyRun } from '../../history/store/nightly-run.ts';
-import { quoteForPosixShell } from '../../runtime/shell-quoting.ts';
 import { DEFAULT_OUT } from './default-out.ts';
-import { type FailureHistory, hasRerunCheck, isCommit, isSameCommit, rankExamples } from './failure-history.ts';
+import { type FailureHistory, findBundledExample, hasRerunCheck, isCommit, isSameCommit } from './failure-history.ts';
 import { buildItemReproCommand, nightlyOutcomeOf } from './outcome.ts';
 import { systemsOf } from './systems.ts';
 
@@ -59,38 +58,19 @@ export function describeRange({ lastPassed, firstFailed }: CommitRange): string 
     : `last passed at ${lastPassed.commit} (${lastPassed.date}), ${failed}${isDirty ? NO_BISECT : ''}`;
 }
 
-export const HOW_TO_BISECT =
-  'The “git bisect” command needs a POSIX shell. It first measures how often the bad commit fails, and stops if it does not. ' +
-  'Each step runs the “build” command of ordeal.yaml. End with “git bisect reset”. ' +
-  'If git says “both good and bad”, the nightly run that passed had missed the bug: start from an older commit.';
+/** Null unless both ends are commits. */
+export function findEnds(range: CommitRange | null): { readonly from: string; readonly to: string } | null {
+  const from = range?.lastPassed?.commit ?? null;
+  const to = range?.firstFailed.commit ?? null;
+  return isCommit(from) && isCommit(to) ? { from, to } : null;
+}
 
-/**
- * `resultsDir` is where the reader has the run's results. Returns null unless there are two commits and a bundle (the
- * exported failing trial) to reproduce the failure from.
- */
+/** `resultsDir` is where the reader has the run's results. Returns null unless there are two commits and a bundle. */
 export function buildBisectCommand(
-  { folder }: NightlyRun,
   { range, items }: { readonly range: CommitRange | null; readonly items: readonly NightlyItem[] },
   resultsDir = DEFAULT_OUT,
 ): string | null {
-  const commits = [range?.firstFailed.commit ?? null, range?.lastPassed?.commit ?? null];
-  const example = rankExamples(items).find(
-    ({ bundle, again: reproCommand }) => bundle !== null && reproCommand !== null,
-  );
-  if (example === undefined || !commits.every(isCommit)) return null;
-  const repro = `${buildItemReproCommand(resultsDir, example)} --bisect`;
-  // Git bisects only at the top of the repository. If the project is in a subfolder (`folder`), go up from there ("a/b"
-  // gives "../.."), and back down for each test.
-  const git = folder === undefined ? 'git' : `git -C ${folder.replace(/[^/]+/g, '..')}`;
-  const testCommand = folder === undefined ? repro : `sh -c 'cd "$0" && "$@"' ${quoteForPosixShell(folder)} ${repro}`;
-  const [bad, good] = commits;
-  return [
-    `${git} bisect start ${bad} ${good}`,
-    // The bad commit must fail here too. That step measures the rate, which sets the runs of each good commit.
-    `${git} checkout -q ${bad}`,
-    `(${repro}; test $? = 1)`,
-    // Git trusts the good commit, but that nightly run may have missed the bug, so test that commit next.
-    `${git} checkout -q ${good}`,
-    `${git} bisect run ${testCommand}`,
-  ].join(' && ');
+  const ends = findEnds(range);
+  const example = findBundledExample(items);
+  return ends && example ? `${buildItemReproCommand(resultsDir, example)} --bisect-from ${ends.from}` : null;
 }

@@ -20,6 +20,7 @@ import { formatDuration } from '../times.ts';
 import { type NightlyLinks, renderFailure, renderItemName, renderNightlyBanner } from './banner.ts';
 import { describeFailure } from './failure-text.ts';
 import { buildNightlyCommand, HOW_TO_REPRODUCE, nightlyExitCodeOf, outcomeOfItem } from './outcome.ts';
+import { outlineFailure } from './outline.ts';
 import type { NightlyPage } from './page-data.ts';
 import { renderSparkline } from './sparkline.ts';
 import { renderOutcomeStrip } from './strip.ts';
@@ -53,7 +54,7 @@ const ITEM_SECTIONS = [
 
 export function renderNightlyBody(page: NightlyPage, links: NightlyLinks): Markup {
   const { run, failures } = page;
-  const excused = failures.filter(isExcused).map((failure) => renderFailure(run, failure, links));
+  const excused = failures.filter(isExcused).map((failure) => renderFailure(outlineFailure(failure), links));
   return html`${renderNightlyBanner(page, links, 'Ordeal')}
 <div class="run-details">
 ${failures.length === 0 ? null : renderCollapsed('Where to run these commands', renderParagraph(HOW_TO_REPRODUCE))}

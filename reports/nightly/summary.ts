@@ -11,7 +11,6 @@ import { escapeMarkdown } from '../escape.ts';
 import { describeGap } from '../gaps.ts';
 import { formatDuration } from '../times.ts';
 import { capitalize } from '../wording.ts';
-import { HOW_TO_BISECT } from './commit-range.ts';
 import { DEFAULT_OUT } from './default-out.ts';
 import { describeSkippedItems, listAllGaps, listNightlyNotes } from './notes.ts';
 import {
@@ -23,7 +22,13 @@ import {
   selectCountedItems,
   tallyItems,
 } from './outcome.ts';
-import { type FailureOutline, outlineFailure } from './outline.ts';
+import {
+  type FailureGroup,
+  type FailureOutline,
+  listCommitLines,
+  outlineFailure,
+  outlineFailureGroups,
+} from './outline.ts';
 import type { NightlyPage } from './page-data.ts';
 import { formatNightlyHeadline } from './sentence.ts';
 import { systemsOf } from './systems.ts';
@@ -50,7 +55,7 @@ export function renderProblem(problem: string): string {
 /** `out` is where the reader has the run's results. */
 export function renderSummary(page: NightlyPage, out = DEFAULT_OUT): string {
   const { run } = page;
-  const failures = page.failures.map((failure) => outlineFailure(run, failure, out));
+  const failures = page.failures.map((failure) => outlineFailure(failure, out));
   const progress = run.interrupted ? ' (interrupted)' : run.endedAt === null ? ' so far' : '';
   const notes = listNightlyNotes(page);
   const { shown, rest } = rankGaps(listAllGaps(page));
@@ -58,7 +63,7 @@ export function renderSummary(page: NightlyPage, out = DEFAULT_OUT): string {
   const parts = [
     `${SUMMARY_HEAD}${nightlyOutcomeOf(run).toUpperCase()}${progress}`,
     escapeMarkdown(formatNightlyHeadline(run)),
-    ...formatFailures(unexpected),
+    ...formatGroups(outlineFailureGroups(page, out)),
     unexpected.some(({ sightings }) => sightings.some(({ item }) => item.bundle !== null))
       ? `Run the commands in the project, with these results in ${formatCodeSpan(out)}.`
       : '',
@@ -72,7 +77,6 @@ export function renderSummary(page: NightlyPage, out = DEFAULT_OUT): string {
       formatCanaries(page),
       formatTrends(page),
       failures.length === 0 ? '' : HOW_TO_REPRODUCE,
-      failures.some(({ bisect }) => bisect !== null) ? HOW_TO_BISECT : '',
       formatFooter(page),
     ]),
   ];
@@ -104,24 +108,42 @@ function fold(summary: string, paragraphs: readonly string[]): string[] {
   return [`<details><summary>${summary}</summary>`, ...paragraphs, '</details>'];
 }
 
-function formatFailures(failures: readonly FailureOutline[]): string[] {
-  const paragraphs = failures.slice(0, FAILURES_MAX).flatMap(formatFailure);
-  if (failures.length > FAILURES_MAX) paragraphs.push(`… and ${failures.length - FAILURES_MAX} more failures.`);
-  return paragraphs;
+function formatGroups(groups: readonly FailureGroup[]): string[] {
+  const paragraphs = groups.slice(0, FAILURES_MAX).flatMap((group) => {
+    const { heading, bisect, failures } = group;
+    return [
+      heading === null ? '' : `### ${heading}`,
+      listCommitLines(group)
+        .map((line) => `* ${formatCodeSpan(line)}`)
+        .join('\n'),
+      ...(bisect === null ? [] : ['To find the commit:', formatCodeLine(bisect)]),
+      ...formatFailures(failures, bisect !== null),
+    ];
+  });
+  return [...paragraphs, describeRest(groups.slice(FAILURES_MAX).flatMap(({ failures }) => failures))];
 }
 
-function formatFailure(outline: FailureOutline): string[] {
-  const { id, name, place, state, headline, whyOpen, expectation, repro, steps, details, bisect, sightings } = outline;
+const formatFailures = (failures: readonly FailureOutline[], foldsRepro = false): string[] => [
+  ...failures.slice(0, FAILURES_MAX).flatMap((failure) => formatFailure(failure, foldsRepro)),
+  describeRest(failures.slice(FAILURES_MAX)),
+];
+
+const describeRest = ({ length }: readonly FailureOutline[]): string =>
+  length === 0 ? '' : `… and ${length} more failures.`;
+
+function formatFailure(outline: FailureOutline, foldsRepro: boolean): string[] {
+  const { id, name, place, state, headline, whyOpen, expectation, repro, steps, details, sightings } = outline;
+  const command = repro === null ? '' : formatCodeLine(repro);
   return [
     `#### ${escapeMarkdown(`${name} in ${place}`)} · ${state} · \`${id}\``,
     formatCodeSpan(headline),
     whyOpen === null ? '' : formatLabelled('still open', whyOpen),
     expectation === null ? '' : `**${escapeMarkdown(capitalize(expectation))}**`,
-    repro === null ? '' : formatCodeLine(repro),
+    foldsRepro ? '' : command,
     ...(steps.length === 0 ? [] : fold('Script', [steps.map(formatCodeLine).join('\n')])),
     ...fold('Details', [
       ...details.map(([label, text]) => formatLabelled(label, text)),
-      ...(bisect === null ? [] : ['To find the commit:', formatCodeLine(bisect)]),
+      foldsRepro ? command : '',
       ...sightings.slice(0, ITEMS_OF_FAILURE_MAX).map(({ item, sentence }) => formatItem(item, sentence)),
       sightings.length > ITEMS_OF_FAILURE_MAX ? `* and ${sightings.length - ITEMS_OF_FAILURE_MAX} more` : '',
     ]),

@@ -10,7 +10,13 @@ import type { TrialOutcome } from '../../history/trial-records.ts';
 import { formatCount, formatPercent } from '../../runtime/text.ts';
 import { formatDuration } from '../times.ts';
 import { type CommitRange, findCommitRange } from './commit-range.ts';
-import { buildFailureHistories, collectSymptoms, type FailureHistory, isComplete } from './failure-history.ts';
+import {
+  buildFailureHistories,
+  collectSymptoms,
+  type FailureHistory,
+  findBundledExample,
+  isComplete,
+} from './failure-history.ts';
 import { describeFailure, failureTitle } from './failure-text.ts';
 import { nightlyOutcomeOf, selectCountedItems } from './outcome.ts';
 
@@ -50,7 +56,8 @@ export interface EarlierFailure {
 }
 
 /**
- * Groups a run's failures by fingerprint, violations first. Looks each one up in `earlier`, which must be oldest first.
+ * Groups a run's failures by fingerprint, violations first; among them new ones, and then exact replays. Looks each
+ * one up in `earlier`, which must be oldest first.
  */
 export function groupFailures(
   run: NightlyRun,
@@ -78,7 +85,14 @@ export function groupFailures(
   const rank = (failure: NightlyFailure): number =>
     WORST_FIRST.indexOf(isExcused(failure) ? 'pass' : failure.fingerprint.outcome);
   const position = ({ items }: NightlyFailure): number => run.items.indexOf(items[0] as NightlyItem);
-  return failures.sort((a, b) => rank(a) - rank(b) || position(a) - position(b));
+  const isExact = ({ items }: NightlyFailure): boolean => findBundledExample(items)?.isExact === true;
+  return failures.sort(
+    (a, b) =>
+      rank(a) - rank(b) ||
+      Number(isNew(b)) - Number(isNew(a)) ||
+      Number(isExact(b)) - Number(isExact(a)) ||
+      position(a) - position(b),
+  );
 }
 
 function measureRecurrence(

@@ -51,8 +51,8 @@ export async function measureEntry(given: CorpusEntry, options: MeasureOptions):
     ? { same: same + (given.rate?.same ?? 0), tries: tries + (given.rate?.tries ?? 0) }
     : given.rate;
   const plan = planTries({ spec, rate }, 'high');
-  const noFailureNote = `it failed in none of ${pluralize(tries, isDeterministic ? 'nearby scenario' : 'run')} now`;
-  const advice = 'so it may guard nothing: add it while the bug is in, with a longer --budget, or before shrinking';
+  const noFailureNote = `the failure did not show in ${pluralize(tries, isDeterministic ? 'other seed' : 'run')}`;
+  const advice = 'so this regression may miss the bug. If the bug is still there, add it again with a longer --budget';
   const notes = [
     ...tally.brokenOrUnknown.slice(0, 1).map(({ outcome, summary }) => `a run was ${outcome}: ${summary}`),
     ...(measured ? [] : [`${noFailureNote}, ${rate ? 'as expected after a fix' : advice}`]),

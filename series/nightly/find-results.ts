@@ -8,6 +8,7 @@ import { StoreError } from '../../history/store/store-error.ts';
 import { formatCount, pluralize } from '../../runtime/text.ts';
 import { InputError } from '../../trial/input-error.ts';
 import { formatNextStep } from '../../trial/next-step.ts';
+import { buildConfigFlag } from '../../trial/project/root.ts';
 import { writeAtomically } from '../../trial/write-file.ts';
 import type { Failure } from '../failure/failure.ts';
 import { failureSchema } from '../failure/failure.ts';
@@ -77,6 +78,7 @@ export function exportFind(names: ItemNames, find: Find, context: ExportContext)
           ...(original.report && { original: original.report }),
         }),
       sentence: sentences.filter(Boolean).join(' '),
+      ...(!find.isReproduced && { isExact: false }),
       fingerprint,
       symptoms,
       finding,
@@ -108,5 +110,5 @@ export function exportListedFailure(id: string, listed: ListedFailure, spec: Jso
 function exportFailureFile(id: string, failure: Failure, spec: object, { paths }: ExportContext) {
   const bundle = `bundles/${fileNameOf(id)}.json`;
   writeAtomically(join(paths.out, bundle), JSON.stringify({ ...failure, spec }), 'give --out another directory');
-  return { bundle, again: formatNextStep('found', bundle) };
+  return { bundle, again: formatNextStep('found', bundle, ...buildConfigFlag(paths.config)) };
 }

@@ -30,6 +30,8 @@ export interface OutputPaths {
   readonly out: string;
   /** The nightly run's date, for the links from its reports. */
   readonly date?: string;
+  /** Its configuration file, for the commands that reproduce its failures. */
+  readonly config?: string | null;
 }
 
 export interface ItemOptions {

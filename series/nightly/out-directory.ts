@@ -4,7 +4,6 @@ import { existsSync, readdirSync, realpathSync, renameSync, rmSync, writeFileSyn
 import { dirname, join } from 'node:path';
 import { textsOf } from '../../history/gaps/gap.ts';
 import { makeDirectory } from '../../history/store/directory.ts';
-import type { NightlyRun } from '../../history/store/nightly-run.ts';
 import { identifyThisProcess, mayBeAlive } from '../../history/store/writer-identity.ts';
 import { buildBisectCommand } from '../../reports/nightly/commit-range.ts';
 import { renderIndex } from '../../reports/nightly/index-page.ts';
@@ -119,9 +118,9 @@ function removePreviousResults(directory: string): void {
 }
 
 /** A failure as it appears in JSON output. `out` is the path of the output directory, for the bisect command. */
-export function buildFailureJson(run: NightlyRun, failure: NightlyFailure, out?: string) {
+export function buildFailureJson(failure: NightlyFailure, out?: string) {
   const { fingerprint, recurrence, items, expected, range } = failure;
-  const bisect = buildBisectCommand(run, failure, out);
+  const bisect = buildBisectCommand(failure, out);
   return {
     ...fingerprint,
     new: isNew(failure),
@@ -143,7 +142,7 @@ export function writeNightlyOutput(directory: string, page: NightlyPage): void {
     outcome: nightlyOutcomeOf(run),
     exitCode: nightlyExitCodeOf(run),
     sentence: describeNightlyRun(run),
-    failures: failures.map((failure) => buildFailureJson(run, failure)),
+    failures: failures.map((failure) => buildFailureJson(failure)),
     gaps: textsOf(gaps),
     gone,
     untested: open,

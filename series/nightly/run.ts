@@ -7,15 +7,11 @@
  * they survive if the run itself is killed.
  */
 
-import { existsSync } from 'node:fs';
 import { hostname } from 'node:os';
-import path from 'node:path';
 import { isCarried, NIGHTLY_ITEMS_MAX, type NightlyItem, type NightlyRun } from '../../history/store/nightly-run.ts';
 import { openResultsDatabase } from '../../history/store/results-database.ts';
 import type { TestedCode } from '../../reports/nightly/failure-history.ts';
 import { ordealVersion } from '../../runtime/compiled.ts';
-import { relativePath } from '../../runtime/slashes.ts';
-import { listAncestors, projectRoot } from '../../trial/project/root.ts';
 import type { ListedFailure } from '../failure/list.ts';
 import { FailureList } from '../failure/list.ts';
 import { hasFailedOn, readTestedCode } from '../failure/tested-code.ts';
@@ -72,7 +68,7 @@ export async function executeNightlyRun(plan: NightlyPlan, options: NightlyRunOp
   const { shard, signal, onChange, memory = NO_MEMORY, code = readTestedCode() } = options;
   const settings = { config: options.config, ...options.targetOverrides, expected: memory.expected };
   const source = createNightlySource(options.paths.store, settings);
-  const paths = { ...options.paths, date: plan.date };
+  const paths = { ...options.paths, date: plan.date, config: options.config };
   using database = openResultsDatabase(paths.store, 'write');
   /** The items of each failed trial, by the id of the first. Those of replays come first, so they are kept apart. */
   const found = { replayed: new Map<string, NightlyItem[]>(), planned: new Map<string, NightlyItem[]>() };
@@ -94,7 +90,6 @@ export async function executeNightlyRun(plan: NightlyPlan, options: NightlyRunOp
     plan: plan.hash,
     version: ordealVersion(),
     ...code,
-    ...findFolderInRepository(),
     host: hostname(),
     bugs: [...plan.bugs],
     budgetMs,
@@ -218,12 +213,6 @@ export async function executeNightlyRun(plan: NightlyPlan, options: NightlyRunOp
     exportCarriedItems(carried, { store: database, paths }),
   );
   return record;
-}
-
-function findFolderInRepository(): Pick<NightlyRun, 'folder'> {
-  const root = projectRoot();
-  const top = listAncestors(root).find((folder) => existsSync(path.join(folder, '.git'))) ?? root;
-  return top === root ? {} : { folder: relativePath(top, root) };
 }
 
 /** A trial's further failure needs no item if the run lists it already. */

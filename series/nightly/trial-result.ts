@@ -20,6 +20,7 @@ import type { TrialData } from '../../reports/trial/trial-data.ts';
 import { quoteForUserShell } from '../../runtime/shell-quoting.ts';
 import { formatNextStep } from '../../trial/next-step.ts';
 import { openProject, targetsOf } from '../../trial/project/project.ts';
+import { buildConfigFlag } from '../../trial/project/root.ts';
 import type { UserFileRecord } from '../../trial/spec/definitions.ts';
 import { filesOf, type WithDefinitions } from '../../trial/spec/definitions.ts';
 import { parseStoredVerdict } from '../../trial/stored.ts';
@@ -63,7 +64,7 @@ export function exportTrialResult(
   const failed = verdict.outcome !== 'pass';
   const bundle = failed ? exportBundle(database, trial.id, paths, file, failure) : null;
   const data = loadTrialData(database, trial.id, bundle && `${DEFAULT_OUT}/${bundle}`);
-  const fileFlags = buildFileFlags(filesOf({ ...(data.trial.spec as HuntTarget), definitions }));
+  const fileFlags = buildFileFlags(paths, filesOf({ ...(data.trial.spec as HuntTarget), definitions }));
   const shown = bundle === null ? withRerunCommand(data, rerunCommand) : withFileFlags(data, fileFlags);
   return {
     id,
@@ -77,6 +78,7 @@ export function exportTrialResult(
     seed: data.trial.seed,
     report: trial.reportPath === null ? null : exportReport(shown, paths, file),
     bundle,
+    ...(failed && { isExact: traitsOf(data.trial).isDeterministic }),
     again: bundle === null ? rerunCommand : formatNextStep('found', bundle, ...fileFlags),
     measures: computeMeasures(data),
   };
@@ -87,13 +89,14 @@ export function exportEarlierTrial(id: string, trial: TrialRow, failure: Failure
   const file = fileNameOf(id);
   const bundle = exportBundle(store, trial.id, paths, file, failure);
   const data = loadTrialData(store, trial.id, `${DEFAULT_OUT}/${bundle}`);
-  const fileFlags = buildFileFlags((trial.provenance.files ?? []) as readonly NamedFile[]);
+  const fileFlags = buildFileFlags(paths, (trial.provenance.files ?? []) as readonly NamedFile[]);
   return {
     ...exportNodeOutput(store, trial.id, paths.out, `reports/${file}`),
     trial: trial.id,
     seed: trial.seed,
     report: exportReport(withFileFlags(data, fileFlags), paths, file),
     bundle,
+    isExact: traitsOf(trial).isDeterministic,
     again: formatNextStep('found', bundle, ...fileFlags),
   };
 }
@@ -139,12 +142,13 @@ function withRerunCommand(data: TrialData, command: string | null): TrialData {
 type NamedFile = Pick<UserFileRecord, 'role' | 'name'>;
 
 /**
- * A bundle is not allowed to load code by itself. Returns the flags that name the user's files which the configuration
- * does not list.
+ * A bundle is not allowed to load code by itself. Returns the flags that name the configuration, and the user's files
+ * which that does not list.
  */
-function buildFileFlags(files: readonly NamedFile[]): string[] {
+function buildFileFlags({ config }: OutputPaths, files: readonly NamedFile[]): string[] {
   const listed = files.length === 0 ? [] : targetsOf(openProject().config);
-  return files.flatMap(({ role, name }) => (listed.some((target) => target[role] === name) ? [] : [`--${role}`, name]));
+  const unlisted = files.filter(({ role, name }) => !listed.some((target) => target[role] === name));
+  return [...buildConfigFlag(config), ...unlisted.flatMap(({ role, name }) => [`--${role}`, name])];
 }
 
 function withFileFlags(data: TrialData, fileFlags: readonly string[]): TrialData {

@@ -49,7 +49,8 @@ function isZip(file: string): boolean {
 }
 
 const isResult = (name: string): boolean => path.posix.basename(name) === RESULT_FILE;
-const isBundleName = (name: string): boolean => name.endsWith('.ordeal');
+/** A failure without a trial has a JSON file in place of its bundle. */
+const isBundleName = (name: string): boolean => name.endsWith('.ordeal') || /(^|\/)bundles\/[^/]+\.json$/.test(name);
 /** A run that could not start holds the results of the night before. macOS adds a folder of files' attributes. */
 const isIgnored = (name: string): boolean =>
   name.split('/').some((part) => part === PREVIOUS_RUN_FOLDER || part === '__MACOSX');

@@ -1,6 +1,5 @@
 /** What git knows about the project for bisecting and other reruns. Outside a repository, every answer is empty. */
 
-import { spawnSync } from 'node:child_process';
 import { lstatSync, readFileSync, statSync } from 'node:fs';
 import path from 'node:path';
 import { isFile } from '../../runtime/optional-files.ts';
@@ -9,19 +8,18 @@ import { splitCommand } from '../../systems/maelstrom/node-programs.ts';
 import type { UserFileRecord } from '../spec/definitions.ts';
 import { isYaml } from '../spec/file-name.ts';
 import { findBuildKey } from './config-file.ts';
+import { tryGit } from './git.ts';
 import { CONFIG_FILES, projectRoot } from './root.ts';
 
 const SCRIPT = /\.([cm]?[jt]s|py|rb|sh)$/;
 const COMPILED = /\.(jar|class|wasm|node|so|dll|exe)$/;
-/** Installed packages, as in node_modules and .venv, are not built from the project's commits. */
-const INSTALLED = /[\\/](node_modules|\.?venv)[\\/]/;
 const RELATIVE_PATH = /[\w.-]+(?:\/[\w.-]+)+/g;
 
+/** Installed packages, as in node_modules and .venv, are not built from the project's commits. */
+export const isInstalled = (file: string): boolean => /(^|[\\/])(node_modules|\.?venv)([\\/]|$)/.test(file);
+
 /** Returns what git printed, or '' if it failed. */
-function runGit(...args: string[]): string {
-  const { status, stdout } = spawnSync('git', args, { cwd: projectRoot(), encoding: 'utf8', maxBuffer: Infinity });
-  return status === 0 ? stdout.trimEnd() : '';
-}
+const runGit = (...args: string[]): string => tryGit(projectRoot(), ...args) ?? '';
 
 function findGitFile(name: string): string | null {
   const file = path.resolve(projectRoot(), runGit('rev-parse', '--git-path', name));
@@ -82,7 +80,7 @@ export const isBuiltProgram = (file: UserFileRecord): boolean => listNamedFiles(
 /** The files and all that they name, directly or not, within the repository. */
 function listNamedFiles(files: readonly UserFileRecord[]): string[] {
   const repository = path.resolve(projectRoot(), runGit('rev-parse', '--show-cdup'));
-  const isInRepository = (file: string) => isInside(repository, file) && !INSTALLED.test(file) && isFile(file);
+  const isInRepository = (file: string) => isInside(repository, file) && !isInstalled(file) && isFile(file);
   const entryFiles = files.flatMap((file) => (file.role === 'node' ? splitCommand(file.path) : file.path));
   const reachable = new Set(entryFiles.filter(isFile));
   // Iterating over a Set also visits elements added during the loop.

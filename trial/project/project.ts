@@ -22,7 +22,7 @@ import { requireFileExtensions } from './missing-extension.ts';
 import { isSameName } from './names.ts';
 import { usesNamespaces } from './network.ts';
 import { printNotes } from './notes.ts';
-import { CONFIG_FILE, configName, findConfigFiles, projectRoot, setProjectRoot } from './root.ts';
+import { CONFIG_FILE, configName, findConfigFiles, findFromAbove, projectRoot, setProjectRoot } from './root.ts';
 import { findSettingsBesideSystem } from './yaml-system.ts';
 
 export type { OptionOverrides, TestTarget };
@@ -52,7 +52,7 @@ const resolveDescriptor = (file: string): string =>
 
 /** Reads the configuration, or `text` in its place, without running any of its files. Throws InputError. */
 export function openProject(givenPath?: string, text?: string): Project {
-  const configPath = givenPath && resolveDescriptor(givenPath);
+  const configPath = givenPath && resolveDescriptor(findFromAbove(givenPath));
   if (configPath !== undefined && !isStream(configPath)) setProjectRoot(path.dirname(configPath));
   const root = projectRoot();
   const defaultFile = path.relative('.', path.join(root, configName(root)));

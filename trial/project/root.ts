@@ -2,7 +2,7 @@
 
 import { existsSync, lstatSync } from 'node:fs';
 import path from 'node:path';
-import { listFolderOrEmpty } from '../../runtime/optional-files.ts';
+import { isFile, listFolderOrEmpty } from '../../runtime/optional-files.ts';
 import { isInside, relativePath } from '../../runtime/slashes.ts';
 import { InputError } from '../input-error.ts';
 
@@ -58,6 +58,26 @@ export function findProjectRoot(folder: string): string {
   return (
     inside.find((ancestor) => findConfigFiles(ancestor).length > 0) ?? inside.find(contains('package.json')) ?? boundary
   );
+}
+
+/**
+ * Printed commands name files from a folder higher up in the repository, and get pasted into any other. Returns the
+ * path from the working directory, or `file` itself if it is there or nowhere.
+ */
+export function findFromAbove(file: string): string {
+  const ancestors = listAncestors(process.cwd());
+  const top = ancestors.findIndex((folder) => existsSync(path.join(folder, '.git')));
+  const found = ancestors.slice(0, top + 1).find((folder) => existsSync(path.resolve(folder, file)));
+  return found === undefined || found === ancestors[0] ? file : relativePath('.', path.resolve(found, file));
+}
+
+/** Names a configuration from the top of its repository, for `findFromAbove`. One at the top is found without a flag. */
+export function buildConfigFlag(file: string | null | undefined): string[] {
+  if (!file || !isFile(file)) return [];
+  const ancestors = listAncestors(path.dirname(path.resolve(file)));
+  const top = ancestors.find((folder) => existsSync(path.join(folder, '.git'))) ?? findProjectRoot('.');
+  const name = isInside(top, file) ? relativePath(top, file) : file;
+  return CONFIG_FILES.includes(name) ? [] : ['--config', name];
 }
 
 /** A folder and all folders above it, nearest first. */

@@ -173,6 +173,8 @@ jobs:
     timeout-minutes: 350
 ${folder === '' ? '' : `    defaults:\n      run:\n        working-directory: ${formatFlowYaml(folder)}\n`}    steps:
       - uses: actions/checkout@v7
+        # A red run lists the commits since the last pass.
+        with: { fetch-depth: 0, filter: 'blob:none' }
       - uses: actions/setup-node@v7
         with:
           node-version: 26

@@ -31,7 +31,7 @@ import { hasChangedFiles } from '../../repro/unchanged-code.ts';
 import type { TrialSummary } from '../../summary.ts';
 import { investigateItem } from '../execute/investigate-item.ts';
 import type { ItemContext, ItemResult } from '../item.ts';
-import { describeClosing, planClosing } from './closing.ts';
+import { planClosing } from './closing.ts';
 
 /** `budgetMs` is this failure's share of the time. A run that has begun may take until `limitMs`. */
 export interface ReplayContext extends ItemContext {
@@ -183,7 +183,7 @@ async function replayExample(
   }
   if (decisiveRun?.stored !== undefined) discardTrials(database, [decisiveRun.stored.id]);
   if (answer === 'gone') {
-    const sentence = describeClosing(cleanBefore + cleanTries, why);
+    const sentence = pluralize(cleanBefore + cleanTries, 'clean replay');
     const closed = { fingerprint: listed.fingerprint, lastSeen: formatUtcDate(listed.lastSeenAt) };
     return { replay: { ...common, isGone: true, cleanRuns: cleanTries, closed, sentence }, results: [] };
   }

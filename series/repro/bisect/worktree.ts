@@ -1,0 +1,89 @@
+/**
+ * A temporary git worktree, in which a bisection checks out and builds commits while the user's clone stays as it is.
+ *
+ * It has what a CI job would have: the commit, its submodules and the installed packages. It also gets the clone's
+ * untracked files, since a test may not be committed yet. Other ignored files are left out: they are built from another
+ * commit, and a build's cache may lead back to the clone's sources. All are copies, because a build may change them.
+ */
+
+import { constants, existsSync, mkdtempSync, realpathSync, rmSync } from 'node:fs';
+import { cp } from 'node:fs/promises';
+import { tmpdir } from 'node:os';
+import path from 'node:path';
+import { isInside } from '../../../runtime/slashes.ts';
+import { isInstalled } from '../../../trial/project/bisection.ts';
+import { listGitNames, runGit, tryGit } from '../../../trial/project/git.ts';
+
+const SUBMODULE_MODE = '160000';
+
+export class Worktree implements Disposable {
+  /** Holds the worktree, and has room for other temporary files. */
+  readonly scratch = realpathSync(mkdtempSync(path.join(tmpdir(), 'ordeal-bisect-')));
+  readonly top: string;
+  readonly #clone: string;
+
+  /** `clone` is the top of the user's repository. */
+  constructor(clone: string) {
+    this.#clone = clone;
+    this.top = path.join(this.scratch, 'worktree', path.basename(clone));
+    // A second Ctrl-C exits at once.
+    process.once('exit', this.#remove);
+  }
+
+  /** Copies nothing from `results`, a folder that may be large. */
+  async create(results: string, signal: AbortSignal): Promise<void> {
+    runGit(this.#clone, 'worktree', 'add', '--detach', '--no-checkout', this.top, 'HEAD');
+    const ignored = listGitNames(this.#clone, 'ls-files', '--others', '--exclude-standard', '--ignored', '--directory');
+    const untracked = listGitNames(this.#clone, 'ls-files', '--others', '--exclude-standard');
+    const isWanted = (file: string): boolean =>
+      !signal.aborted && !isInside(results, file) && !file.endsWith(path.join('node_modules', '.cache'));
+    for (const name of [...ignored.filter(isInstalled), ...untracked]) {
+      const file = path.join(this.#clone, name);
+      await cp(isInstalled(name) && existsSync(file) ? realpathSync(file) : file, this.locate(file), {
+        recursive: true,
+        filter: isWanted,
+        // A workspace's link must lead to the package in the worktree.
+        verbatimSymlinks: true,
+        // Its time tells that a program was not built for the commit.
+        preserveTimestamps: true,
+        mode: constants.COPYFILE_FICLONE,
+      });
+    }
+  }
+
+  checkOut(commit: string): void {
+    checkOutWithSubmodules(this.#clone, this.top, commit);
+  }
+
+  /** Where a file of the clone is in the worktree. Any other file stays where it is. */
+  locate(file: string): string {
+    return isInside(this.#clone, file) ? path.join(this.top, path.relative(this.#clone, file)) : path.resolve(file);
+  }
+
+  [Symbol.dispose](): void {
+    process.off('exit', this.#remove);
+    this.#remove();
+  }
+
+  readonly #remove = (): void => {
+    try {
+      rmSync(this.scratch, { recursive: true, force: true, maxRetries: 3 });
+    } finally {
+      tryGit(this.#clone, 'worktree', 'remove', '--force', '--force', this.top);
+    }
+  };
+}
+
+/** Takes submodules from the clone. `git submodule update` would download them, and write to the clone's settings. */
+function checkOutWithSubmodules(clone: string, folder: string, commit: string): void {
+  runGit(folder, 'checkout', '--force', '--detach', '--no-recurse-submodules', commit);
+  // An entry is "MODE HASH STAGE\tNAME".
+  for (const entry of listGitNames(folder, 'ls-files', '--stage')) {
+    const [mode, hash = ''] = entry.split(' ');
+    const name = entry.slice(entry.indexOf('\t') + 1);
+    if (mode !== SUBMODULE_MODE || !existsSync(path.join(clone, name, '.git'))) continue;
+    if (!existsSync(path.join(folder, name, '.git')))
+      runGit(folder, 'clone', '--shared', '--no-checkout', '--', path.join(clone, name), name);
+    checkOutWithSubmodules(path.join(clone, name), path.join(folder, name), hash);
+  }
+}
