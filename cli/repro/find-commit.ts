@@ -8,6 +8,7 @@ import { once } from 'node:events';
 import { existsSync, mkdirSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { text } from 'node:stream/consumers';
+import { setImmediate, setTimeout } from 'node:timers/promises';
 import { isBundle, packBundle, readBundle } from '../../history/bundle/bundle.ts';
 import { exitCodeOf } from '../../history/outcome.ts';
 import { openResultsDatabase } from '../../history/store/results-database.ts';
@@ -82,20 +83,22 @@ export async function findFirstBadCommit(typed: string, reference: string, from:
     ...args,
     ...buildStepFlags({ ...flags, config: flags.config && (file as string) }, worktree),
   ];
+  // Ctrl-C ends git too, and this process handles its own signal only after a full turn of the event loop.
+  const throwIfInterrupted = () =>
+    setTimeout()
+      .then(setImmediate)
+      .then(() => interrupt.signal.throwIfAborted());
   const judge = async (commit: Pick<JudgedCommit, 'commit' | 'title'>): Promise<JudgedCommit> => {
-    interrupt.signal.throwIfAborted();
+    await throwIfInterrupted();
     say(`testing ${commit.commit} ${commit.title}`);
     const { commit: verdict, why } = await runStep(worktree, commit.commit, [...stepArgs, '--store', store], interrupt);
-    interrupt.signal.throwIfAborted();
+    await throwIfInterrupted();
     say(verdict === 'skip' ? `  skipped: ${why}` : `  ${verdict}`);
     return { ...commit, verdict, why };
   };
-  await worktree.create(path.resolve(flags.store), interrupt.signal);
-  const bisection = await searchCommits(worktree.top, { good, bad }, judge).catch(async (error) => {
-    // Ctrl-C ends git too, before this process has handled its own signal.
-    await new Promise((resolve) => setTimeout(resolve));
-    throw interrupt.signal.reason ?? error;
-  });
+  const bisection = await Promise.try(() => worktree.create(path.resolve(flags.store)))
+    .then(() => searchCommits(worktree.top, { good, bad }, judge))
+    .finally(throwIfInterrupted);
 
   const { steps, candidates } = bisection;
   const found = candidates.length === 1 ? (candidates[0] as JudgedCommit) : null;

@@ -47,10 +47,7 @@ export const GAPS = {
     `faults that missed their effect: ${list}`,
     'try each alone with `ordeal run --faults`, at a higher --rate or --time, or leave it out if it cannot apply',
   ],
-  faults: ({ list }: Missing) => [
-    `untested faults: ${list}`,
-    'add them to the faults, or test longer',
-  ],
+  faults: ({ list }: Missing) => [`untested faults: ${list}`, 'add them to the faults, or test longer'],
   scenarios: ({ list }: Missing) => [`untested scenarios: ${list}`, 'hunt with a longer --budget'],
   items: ({ list }: Missing) => [`left out: ${list}`, 'raise --budget'],
   'platform-faults': ({ list }: Missing) => [

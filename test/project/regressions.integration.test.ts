@@ -23,7 +23,7 @@ it('a regression is measured, follows its system to another file, and runs besid
 
   edit(root, 'moved.js', FLAW, '');
   expect(await ordeal('corpus add latest --store unmeasured --corpus weak --budget 100ms', 0)).toContain(
-    'it may guard nothing',
+    'this regression may miss the bug',
   );
   expect(await ordeal('corpus add latest --corpus late --budget 100ms', 0)).toContain('failed in 10 of 10 runs');
   edit(root, 'test/corpus/hidden.json', '"tries": 30', '"tries": 3');

@@ -24,7 +24,7 @@ export interface Week {
   /** Holds the correct store in `project/`, and gets a clone for each night. */
   readonly folder: string;
   readonly days: readonly Day[];
-  /** The bug whose printed `git bisect` command is run. */
+  /** The bug whose printed `repro --bisect-from` command is run. */
   readonly bisected: string;
   /** Puts a bug into the project, or takes it out. */
   setBug(project: string, bug: string, isPresent: boolean): void;
@@ -130,17 +130,14 @@ function stateOf(id: string, { failures, gone, untested }: NightlyOutput): strin
   return gone.some(({ fingerprint }) => fingerprint.id === id) ? 'gone' : 'unmentioned';
 }
 
-/**
- * Runs the `git bisect` command of the nightly summary verbatim. Returns the subject of the commit that git names, or
- * what went wrong.
- */
+/** Runs the summary's command verbatim. Returns the title of the commit that it names, or what went wrong. */
 function bisect(cwd: string, failure: string): string {
-  const sections = readFileSync(join(cwd, 'ordeal-nightly/summary.md'), 'utf8').split('\n####').slice(1);
-  const [command] = /git bisect start .*/.exec(sections.find((text) => text.includes(failure)) ?? '') ?? [];
+  const sections = readFileSync(join(cwd, 'ordeal-nightly/summary.md'), 'utf8').split('\n### ').slice(1);
+  const [command] = /npx .* --bisect-from .*/.exec(sections.find((text) => text.includes(failure)) ?? '') ?? [];
   if (command === undefined) return 'the summary has no command';
   mkdirSync(join(cwd, 'node_modules/.bin'), { recursive: true });
   symlinkSync(COMMAND, join(cwd, 'node_modules/.bin/ordeal'));
   const env = { ...process.env, npm_config_offline: 'true' };
-  const { status, stdout, stderr } = spawnSync(command, { cwd, env, shell: true, encoding: 'utf8' });
-  return status === 0 ? git(cwd, 'log', '-1', '--format=%s', 'refs/bisect/bad') : stdout + stderr;
+  const { stdout, stderr } = spawnSync(command, { cwd, env, shell: true, encoding: 'utf8' });
+  return /first bad commit: (.*)/.exec(stdout)?.[1] ?? stdout + stderr;
 }

@@ -6,8 +6,7 @@
  * commit, and a build's cache may lead back to the clone's sources. All are copies, because a build may change them.
  */
 
-import { constants, existsSync, mkdtempSync, realpathSync, rmSync } from 'node:fs';
-import { cp } from 'node:fs/promises';
+import { cpSync, existsSync, mkdtempSync, readdirSync, realpathSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { isInside } from '../../../runtime/slashes.ts';
@@ -31,23 +30,19 @@ export class Worktree implements Disposable {
   }
 
   /** Copies nothing from `results`, a folder that may be large. */
-  async create(results: string, signal: AbortSignal): Promise<void> {
+  create(results: string): void {
     runGit(this.#clone, 'worktree', 'add', '--detach', '--no-checkout', this.top, 'HEAD');
     const ignored = listGitNames(this.#clone, 'ls-files', '--others', '--exclude-standard', '--ignored', '--directory');
     const untracked = listGitNames(this.#clone, 'ls-files', '--others', '--exclude-standard');
-    const isWanted = (file: string): boolean =>
-      !signal.aborted && !isInside(results, file) && !file.endsWith(path.join('node_modules', '.cache'));
+    const copy = (from: string, to: string): void =>
+      // A workspace's link must lead to the worktree's package. A program's time tells if it was built for the commit.
+      cpSync(from, to, { recursive: true, verbatimSymlinks: true, preserveTimestamps: true });
     for (const name of [...ignored.filter(isInstalled), ...untracked]) {
       const file = path.join(this.#clone, name);
-      await cp(isInstalled(name) && existsSync(file) ? realpathSync(file) : file, this.locate(file), {
-        recursive: true,
-        filter: isWanted,
-        // A workspace's link must lead to the package in the worktree.
-        verbatimSymlinks: true,
-        // Its time tells that a program was not built for the commit.
-        preserveTimestamps: true,
-        mode: constants.COPYFILE_FICLONE,
-      });
+      if (path.basename(name) === 'node_modules' && existsSync(file)) {
+        const packages = readdirSync(file).filter((entry) => entry !== '.cache');
+        for (const entry of packages) copy(path.join(file, entry), this.locate(path.join(file, entry)));
+      } else if (!isInside(results, file)) copy(file, this.locate(file));
     }
   }
 

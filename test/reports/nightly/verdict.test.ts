@@ -265,16 +265,15 @@ describe('an earlier failure', () => {
     expect(isSameCheck(buildItem({ check: 'x' }), buildItem({ check: 'y' }))).toBe(false);
   });
 
-  it('is bisected from the last clean commit, at the top of the repository', () => {
-    const tonight = buildNightlyRun(9, [stale], { commit: 'dd', folder: 'a/b' });
+  it('is bisected from the last clean commit', () => {
+    const tonight = buildNightlyRun(9, [stale], { commit: 'dd' });
     const earlier = [
       buildNightlyRun(6, [buildItem({ id: stale.id })], { commit: 'aa' }),
       buildNightlyRun(7, [buildItem({ id: stale.id })], { commit: 'bb' }),
       buildNightlyRun(8, [{ ...excused, id: stale.id }], { commit: 'cc' }),
     ];
-    const command = buildBisectCommand(tonight, groupFailures(tonight, earlier)[0]!);
-    expect(command).toContain('git -C ../.. bisect start dd bb && git -C ../.. checkout -q dd && (npx ordeal repro');
-    expect(command).toContain('a/b npx ordeal repro ordeal-nightly/b.zip --bisect');
+    const command = buildBisectCommand(groupFailures(tonight, earlier)[0]!);
+    expect(command).toBe('npx ordeal repro ordeal-nightly/b.zip --bisect-from bb');
   });
 });
 

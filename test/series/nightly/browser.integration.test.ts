@@ -51,9 +51,14 @@ const items = [
   buildItem({ id: 'hunt', kind: 'hunt', measures: { ...measures, seeds: 3000 } }),
 ];
 const earlier = [
-  buildNightlyRun(1, [buildItem({ measures }), canary]),
+  buildNightlyRun(1, [buildItem({ measures }), canary], { commit: 'aaaaaaaaaaaa' }),
   buildNightlyRun(2, [buildFailedItem('violation', 'something else', { measures })]),
 ];
+const commits = Array.from({ length: 20 }, (_, at) => ({
+  commit: `${100_000_000_000 + at}`,
+  title: `<b>${'x'.repeat(at * 5)}`,
+}));
+const commitLogs = [{ from: 'aaaaaaaaaaaa', to: 'abcdef012345', count: 120, commits }];
 
 let browser: Browser;
 let tab: Tab;
@@ -68,7 +73,7 @@ function writeResults(): string {
   mkdirSync(join(directory, 'reports'));
   writeFileSync(join(directory, 'reports', 'one.html'), '<!doctype html><title>one</title>');
   const file = join(directory, 'index.html');
-  writeFileSync(file, renderIndex(buildNightlyPage(buildNightlyRun(3, items), earlier)));
+  writeFileSync(file, renderIndex(buildNightlyPage(buildNightlyRun(3, items, { commitLogs }), earlier)));
   return file;
 }
 
@@ -89,12 +94,23 @@ describe.skipIf(lacks('chromium'))('the page of a night in a browser', () => {
     expect(result.violations.map(({ id, nodes }) => `${id}: ${nodes[0]?.html}`)).toEqual([]);
   });
 
+  it('opens with the commits since the last pass, and one command', async () => {
+    const { page } = await tab.load(writeResults(), { width: 375 });
+    const group = page.locator('.failure-group').first();
+    expect(await group.locator('h2').first().textContent()).toMatch(/^New since a+: 1 failure began in 120 commits$/);
+    expect(await group.locator('.commits li:visible').count()).toBe(12);
+    expect(await group.locator('.commits li').first().textContent()).toBe('100000000000 <b>');
+    expect(await group.locator('.command:visible code').allTextContents()).toEqual([
+      expect.stringMatching(/v\.ordeal'? --bisect-from a+$/),
+    ]);
+  });
+
   it('offers a command with the bundle’s whole path, which works in any folder', async () => {
     const file = writeResults();
     const { page } = await tab.load(file);
-    const copy = page.locator('.failure button').first();
+    const copy = page.locator('.failure-group button').first();
     expect(await copy.getAttribute('data-copy')).toBe(
-      `npx ordeal repro ${quoteForPosixShell(`${dirname(file)}/bundles/v.ordeal`)}`,
+      `npx ordeal repro ${quoteForPosixShell(`${dirname(file)}/bundles/v.ordeal`)} --bisect-from aaaaaaaaaaaa`,
     );
     // A timer would put the old label back, perhaps before a busy machine has read the new one.
     await page.evaluate('void (window.setTimeout = () => 0)');

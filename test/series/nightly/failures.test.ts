@@ -35,7 +35,7 @@ describe('the commits of a failure', () => {
   const failed = { ...showing(stale), bundle: 'bundles/a.ordeal', again: 'npx ordeal repro bundles/a.ordeal' };
   const commandAfter = (...nights: NightlyRun[]) => {
     const page = buildNightlyPage(buildNightlyRun(9, [failed], { commit: 'ff' }), nights);
-    return page.failures.map((failure) => buildBisectCommand(page.run, failure))[0];
+    return page.failures.map((failure) => buildBisectCommand(failure))[0];
   };
   const green = buildNightlyRun(1, [buildItem()], { commit: 'aa' });
 
@@ -48,14 +48,12 @@ describe('the commits of a failure', () => {
         buildNightlyRun(3, [buildItem()], { commit: 'cc' }),
         buildNightlyRun(4, [failed], { commit: 'cc' }),
       ),
-    ).toBe(
-      'git bisect start cc aa && git checkout -q cc && (npx ordeal repro ordeal-nightly/bundles/a.ordeal --bisect; test $? = 1) && git checkout -q aa && git bisect run npx ordeal repro ordeal-nightly/bundles/a.ordeal --bisect',
-    );
+    ).toBe('npx ordeal repro ordeal-nightly/bundles/a.ordeal --bisect-from aa');
   });
 
   it('begin anew when it comes back', () => {
     const fixed = buildNightlyRun(3, [buildItem()], { commit: 'cc', ...buildReplays(failed) });
-    expect(commandAfter(green, buildNightlyRun(2, [failed], { commit: 'bb' }), fixed)).toContain('start ff cc');
+    expect(commandAfter(green, buildNightlyRun(2, [failed], { commit: 'bb' }), fixed)).toContain('--bisect-from cc');
   });
 
   it('give no command for uncommitted code', () => {

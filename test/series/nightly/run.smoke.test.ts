@@ -35,7 +35,7 @@ it('a simulated night is red with a planted bug, which repeats and is left out o
   writeFileSync(place.config, withOneSeed(WITHOUT_CANARY));
   const second = await place.nightly('out', '--bug', 'follower-read', '--verbose');
   expect(second.out).toContain('new, with no earlier nightly run to compare with');
-  expect(second.out).toMatch(/shrink .* still at full size/);
+  expect(second.out).toMatch(/shrink +this run did not shrink/);
 
   const green = await ordeal(...place.arguments('out'));
   expect(green).toMatchObject({ code: 0, out: expect.stringMatching(/^PASS /) });

@@ -123,3 +123,41 @@ it('a green run that had no time for the failed check still gives a commit to bi
   const [failure] = buildNightlyPage(buildNightlyRun(2, [lost], { commit: 'bbb' }), [green]).failures;
   expect(failure?.range?.lastPassed?.commit).toBe('aaa');
 });
+
+describe('failures that began in the same commits', () => {
+  const bundled = (name: string, change: Partial<NightlyItem>) => ({
+    bundle: `bundles/${name}.ordeal`,
+    again: `npx ordeal repro bundles/${name}.ordeal`,
+    ...change,
+  });
+  const steps = ['1. start the nodes', '2. the anomaly shows'];
+  const old = buildViolation('Duplicate', '4', bundled('old', { isExact: true }));
+  const flaky = buildViolation('Stale read', '5', bundled('flaky', { finding: { headline: 'Stale.', steps } }));
+  const exact = buildViolation('Early timer', '6', bundled('exact', { isExact: true }));
+  const commits = ['Batch reads', 'Fix a typo'].map((title, index) => ({ commit: `c${index}`, title }));
+  const page = buildNightlyPage(
+    buildNightlyRun(3, [old, flaky, exact], {
+      commit: 'cc',
+      commitLogs: [{ from: 'bb', to: 'cc', count: 2, commits }],
+    }),
+    [buildNightlyRun(1, [buildItem()], { commit: 'aa' }), buildNightlyRun(2, [old, buildItem()], { commit: 'bb' })],
+  );
+
+  it.each([inTerminal, renderSummary, renderIndex])('stand together below them, new and exact first: %#', (show) => {
+    const text = show(page).replace(/<[^>]*>/g, '');
+    const expectedOrder = [
+      'New since bb: 2 failures began in 2 commits',
+      'Batch reads',
+      'Fix a typo',
+      'exact.ordeal --bisect-from bb',
+      exact.fingerprint.id,
+      flaky.fingerprint.id,
+      'Failing after aa: 1 failure began in the commits up to bb',
+      'old.ordeal --bisect-from aa',
+      old.fingerprint.id,
+    ];
+    expect(text).toMatch(new RegExp(expectedOrder.join('.*'), 's'));
+    expect(text.match(/--bisect-from/g)).toHaveLength(2);
+    expect(text).not.toContain('the anomaly shows');
+  });
+});
