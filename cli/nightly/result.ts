@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { describeSkippedItems, listAllGaps, listNightlyNotes, type NightlyNote } from '../../reports/nightly/notes.ts';
 import { nightlyOutcomeOf } from '../../reports/nightly/outcome.ts';
 import {
-  type FailureGroup,
+  type GroupOutline,
   type FailureOutline,
   listCommitLines,
   outlineFailure,
@@ -50,7 +50,7 @@ export function formatNightlyRun(page: NightlyPage, flags: NightlyOutputFlags): 
   return formatResult(result, flags);
 }
 
-function buildGroupResults(group: FailureGroup): Result[] {
+function buildGroupResults(group: GroupOutline): Result[] {
   const { heading, bisect } = group;
   const failures = group.failures.map((failure) => buildFailureResult(failure, bisect !== null));
   if (heading === null) return failures;

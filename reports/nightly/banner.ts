@@ -12,7 +12,7 @@ import { renderCollapsed, renderCopyableCommand, renderList, renderParagraph } f
 import { capitalize } from '../wording.ts';
 import { describeSkippedItems, listAllGaps, listNightlyNotes, type NightlyNote } from './notes.ts';
 import { nightlyOutcomeOf } from './outcome.ts';
-import { COMMITS_SHOWN_MAX, type FailureGroup, type FailureOutline, outlineFailureGroups } from './outline.ts';
+import { COMMITS_SHOWN_MAX, type GroupOutline, type FailureOutline, outlineFailureGroups } from './outline.ts';
 import type { NightlyPage } from './page-data.ts';
 import { formatNightlyHeadline } from './sentence.ts';
 
@@ -58,7 +58,7 @@ function renderNote({ label, line, details }: NightlyNote): Markup | null {
   return renderCollapsed(text, renderList(details), 'run-note') ?? renderParagraph(text, 'run-note');
 }
 
-function renderGroup({ heading, commits, unlisted, bisect, failures }: FailureGroup, links: NightlyLinks): Markup {
+function renderGroup({ heading, commits, unlisted, bisect, failures }: GroupOutline, links: NightlyLinks): Markup {
   const lines = commits.map(({ commit, title }) => html`<code>${commit}</code> <span>${title}</span>`);
   const earlier = [
     renderList(lines.slice(COMMITS_SHOWN_MAX), 'commits'),

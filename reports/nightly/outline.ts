@@ -28,8 +28,8 @@ export interface FailureOutline extends FailureText {
 }
 
 /** Failures that began in the same commits. They often have one cause, so they share one command. */
-export interface FailureGroup {
-  /** "New since d551751f2c3a: 3 failures began in 5 commits". A failure whose commits are unknown needs one only after such a group. */
+export interface GroupOutline {
+  /** "New since COMMIT: 3 failures began in 5 commits". Without commits, it only ends an earlier group. */
   readonly heading: string | null;
   /** Newest first, each with its hash and title. */
   readonly commits: readonly { readonly commit: string; readonly title: string }[];
@@ -45,7 +45,7 @@ export const COMMITS_SHOWN_MAX = 12;
 const TITLE_CHARS_MAX = 200;
 
 /** Groups the failures that are not expected, in their order. `out` is where the reader has the run's results. */
-export function outlineFailureGroups({ run, failures }: NightlyPage, out = DEFAULT_OUT): FailureGroup[] {
+export function outlineFailureGroups({ run, failures }: NightlyPage, out = DEFAULT_OUT): GroupOutline[] {
   const groups = Map.groupBy(
     failures.filter((failure) => !isExcused(failure)),
     ({ range, fingerprint }) => JSON.stringify(findEnds(range) ?? fingerprint.id),
@@ -69,7 +69,7 @@ export function outlineFailureGroups({ run, failures }: NightlyPage, out = DEFAU
 }
 
 /** For an output that cannot fold: the first commits, and a line that counts the others. */
-export function listCommitLines({ commits, unlisted }: FailureGroup): string[] {
+export function listCommitLines({ commits, unlisted }: GroupOutline): string[] {
   const lines = commits.slice(0, COMMITS_SHOWN_MAX).map(({ commit, title }) => `${commit} ${title}`);
   const rest = commits.length + unlisted - lines.length;
   return rest === 0 ? lines : [...lines, `and ${pluralize(rest, 'earlier commit')}`];

@@ -23,7 +23,7 @@ import {
   tallyItems,
 } from './outcome.ts';
 import {
-  type FailureGroup,
+  type GroupOutline,
   type FailureOutline,
   listCommitLines,
   outlineFailure,
@@ -108,7 +108,7 @@ function fold(summary: string, paragraphs: readonly string[]): string[] {
   return [`<details><summary>${summary}</summary>`, ...paragraphs, '</details>'];
 }
 
-function formatGroups(groups: readonly FailureGroup[]): string[] {
+function formatGroups(groups: readonly GroupOutline[]): string[] {
   const paragraphs = groups.slice(0, FAILURES_MAX).flatMap((group) => {
     const { heading, bisect, failures } = group;
     return [

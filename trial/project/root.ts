@@ -71,7 +71,7 @@ export function findFromAbove(file: string): string {
   return found === undefined || found === ancestors[0] ? file : relativePath('.', path.resolve(found, file));
 }
 
-/** Names a configuration from the top of its repository, for `findFromAbove`. One at the top is found without a flag. */
+/** Names a configuration from the top of its repository, for `findFromAbove`. The default needs no flag. */
 export function buildConfigFlag(file: string | null | undefined): string[] {
   if (!file || !isFile(file)) return [];
   const ancestors = listAncestors(path.dirname(path.resolve(file)));

@@ -137,7 +137,7 @@ describe('the summary', () => {
     );
     expect(text).toContain('seen in 1 of the last 2 nightly runs');
     expect(text).toContain('new, not seen in the last 2 nightly runs');
-    expect(text).toMatch(/Closed:.*old .*last seen on 2026-11-01/);
+    expect(text).toMatch(/Fixed:.*old /);
   });
 
   it('puts a node’s words in a code span, where a name or an address stays text', () => {

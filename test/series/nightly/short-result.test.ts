@@ -70,7 +70,7 @@ describe.each([
       buildNightlyRun(4, [buildItem()]),
     ];
     const pages = runs.map((run) => buildNightlyPage(run, runs));
-    expect(pages.map((page) => /closed/i.test(show(page)))).toEqual([false, true, false, false]);
+    expect(pages.map((page) => /\bfixed(:| {2})/i.test(show(page)))).toEqual([false, true, false, false]);
     expect(pages.at(-1)?.gone).toHaveLength(1);
   });
 
