@@ -4,8 +4,8 @@ import { join } from 'node:path';
 import { describeSkippedItems, listAllGaps, listNightlyNotes, type NightlyNote } from '../../reports/nightly/notes.ts';
 import { nightlyOutcomeOf } from '../../reports/nightly/outcome.ts';
 import {
-  type GroupOutline,
   type FailureOutline,
+  type GroupOutline,
   listCommitLines,
   outlineFailure,
   outlineFailureGroups,

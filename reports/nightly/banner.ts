@@ -12,7 +12,7 @@ import { renderCollapsed, renderCopyableCommand, renderList, renderParagraph } f
 import { capitalize } from '../wording.ts';
 import { describeSkippedItems, listAllGaps, listNightlyNotes, type NightlyNote } from './notes.ts';
 import { nightlyOutcomeOf } from './outcome.ts';
-import { COMMITS_SHOWN_MAX, type GroupOutline, type FailureOutline, outlineFailureGroups } from './outline.ts';
+import { COMMITS_SHOWN_MAX, type FailureOutline, type GroupOutline, outlineFailureGroups } from './outline.ts';
 import type { NightlyPage } from './page-data.ts';
 import { formatNightlyHeadline } from './sentence.ts';
 

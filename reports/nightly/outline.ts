@@ -1,6 +1,6 @@
 /**
- * Decides what is said about the failures of a nightly run, and in which order. The terminal, the summary, the annotations
- * and the pages only put this outline into their own syntax.
+ * Decides what is said about the failures of a nightly run, and in which order. The terminal, the summary, the
+ * annotations and the pages only put this outline into their own syntax.
  */
 
 import { isCarried, type NightlyItem } from '../../history/store/nightly-run.ts';

@@ -23,8 +23,8 @@ import {
   tallyItems,
 } from './outcome.ts';
 import {
-  type GroupOutline,
   type FailureOutline,
+  type GroupOutline,
   listCommitLines,
   outlineFailure,
   outlineFailureGroups,

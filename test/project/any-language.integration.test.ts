@@ -68,7 +68,7 @@ it.skipIf(lacks('python3'))(
     const [rate] = readReproCounts(path.join(server, 'ordeal-data'), String(nightIn(server).items[0]?.trial));
     expect(rate?.same).toBeGreaterThan(0);
     edit(server, 'store.py', WRONG, RIGHT);
-    expect(await inProcessShellIn(server)('nightly --seed-of 2026-11-21', 0)).toContain('  closed ');
+    expect(await inProcessShellIn(server)('nightly --seed-of 2026-11-21', 0)).toContain('  fixed ');
     expect(readdirSync(server).filter((name) => /\.[cm]?[jt]s$/.test(name))).toEqual([]);
   },
 );

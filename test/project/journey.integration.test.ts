@@ -58,7 +58,7 @@ it.skipIf(lacks('git'))('a bug goes from a red night to a laptop, is fixed, and 
   edit(clone, 'my-node.js', FLAW, '');
   const fixed = commit(clone);
   git(server, 'pull', clone);
-  expect(await night('2026-11-21', 0)).toMatch(/closed .*my-node\.js/);
+  expect(await night('2026-11-21', 0)).toMatch(/fixed .*my-node\.js/);
   expect(nightIn(server)).toMatchObject({ commit: fixed, items: [{ id: 'corpus/hidden-values' }, { kind: 'trial' }] });
 
   edit(server, 'my-node.js', 'values.get(key)', `${FLAW}values.get(key)`);

@@ -48,7 +48,9 @@ it('every page of a downloaded night says how to repeat a failure outside a proj
   const names = ['result.json', again.split('ordeal-nightly/').at(-1)];
   const zip = join(scratchDirectory(), 'ordeal-nightly-1.zip');
   writeFileSync(zip, buildZip(names.map((name) => ({ name, data: readFileSync(join(folder, name)) }))));
-  expect((await ordealInProcess(scratchDirectory(), 'repro', zip)).out).toMatch(/^VIOLATION +The same as before/);
+  const [{ id }] = JSON.parse(readFileSync(join(folder, 'result.json'), 'utf8')).failures;
+  const { out } = await ordealInProcess(scratchDirectory(), 'repro', zip);
+  expect(out).toMatch(new RegExp(`^VIOLATION +The same as before.*\\n  failure ${id}\\n`));
   const project = scratchDirectory();
   cpSync(folder, join(project, 'night'), { recursive: true });
   const bundle = again.split(' ').at(-1);

@@ -39,7 +39,7 @@ it('a simulated night is red with a planted bug, which repeats and is left out o
 
   const green = await ordeal(...place.arguments('out'));
   expect(green).toMatchObject({ code: 0, out: expect.stringMatching(/^PASS /) });
-  expect(green.out).not.toContain('closed');
+  expect(green.out).not.toContain('  fixed ');
   expect(green.err).not.toContain('plan ');
   expect(place.result('out').night.items.map(({ outcome }) => outcome)).toEqual(['pass', 'pass']);
   expect(readdirSync(results)).toEqual(expect.arrayContaining([...OUTPUT_FILES, 'reports']));

@@ -2,6 +2,7 @@
 
 import { describe, expect, it } from 'vitest';
 import { formatNightlyRun } from '../../../cli/nightly/result.ts';
+import { formatReproTotal } from '../../../cli/repro/output.ts';
 import { because } from '../../../history/reasons/reason.ts';
 import type { NightlyItem } from '../../../history/store/nightly-run.ts';
 import { renderIndex } from '../../../reports/nightly/index-page.ts';
@@ -160,4 +161,11 @@ describe('failures that began in the same commits', () => {
     expect(text.match(/--bisect-from/g)).toHaveLength(2);
     expect(text).not.toContain('the anomaly shows');
   });
+});
+
+it('the reruns of a night’s failures end with a total, which has the worst outcome', () => {
+  const outcomes = new Map(Object.entries({ a: 'pass', b: 'violation', c: 'vacuous', d: 'violation' } as const));
+  expect(formatReproTotal(outcomes).trim()).toBe(
+    'VIOLATION  Of 4 failures: 1 gone (a); 2 still failing (b, d); 1 undecided (c).',
+  );
 });

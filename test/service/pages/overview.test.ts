@@ -70,7 +70,7 @@ it('a good night of one system does not hide a bad night of another', async () =
   expect(await (await service.ask('/api/v1/badge.svg?system=etcd')).text()).toContain('ordeal: pass');
   const overview = await (await service.ask('/')).text();
   expect(overview).toMatch(/<h1>.*lost a write.*<\/header>/s);
-  expect(overview).not.toContain('Closed:');
+  expect(overview).not.toContain('Fixed:');
 });
 
 it.each([
