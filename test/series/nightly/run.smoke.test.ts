@@ -35,11 +35,11 @@ it('a simulated night is red with a planted bug, which repeats and is left out o
   writeFileSync(place.config, withOneSeed(WITHOUT_CANARY));
   const second = await place.nightly('out', '--bug', 'follower-read', '--verbose');
   expect(second.out).toContain('new, with no earlier nightly run to compare with');
-  expect(second.out).toMatch(/shrink .* still at full size/);
+  expect(second.out).toMatch(/shrink +this run did not shrink/);
 
   const green = await ordeal(...place.arguments('out'));
   expect(green).toMatchObject({ code: 0, out: expect.stringMatching(/^PASS /) });
-  expect(green.out).not.toContain('closed');
+  expect(green.out).not.toContain('  fixed ');
   expect(green.err).not.toContain('plan ');
   expect(place.result('out').night.items.map(({ outcome }) => outcome)).toEqual(['pass', 'pass']);
   expect(readdirSync(results)).toEqual(expect.arrayContaining([...OUTPUT_FILES, 'reports']));

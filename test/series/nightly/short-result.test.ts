@@ -2,6 +2,7 @@
 
 import { describe, expect, it } from 'vitest';
 import { formatNightlyRun } from '../../../cli/nightly/result.ts';
+import { formatReproTotal } from '../../../cli/repro/output.ts';
 import { because } from '../../../history/reasons/reason.ts';
 import type { NightlyItem } from '../../../history/store/nightly-run.ts';
 import { renderIndex } from '../../../reports/nightly/index-page.ts';
@@ -70,7 +71,7 @@ describe.each([
       buildNightlyRun(4, [buildItem()]),
     ];
     const pages = runs.map((run) => buildNightlyPage(run, runs));
-    expect(pages.map((page) => /closed/i.test(show(page)))).toEqual([false, true, false, false]);
+    expect(pages.map((page) => /\bfixed(:| {2})/i.test(show(page)))).toEqual([false, true, false, false]);
     expect(pages.at(-1)?.gone).toHaveLength(1);
   });
 
@@ -122,4 +123,49 @@ it('a green run that had no time for the failed check still gives a commit to bi
   const green = buildNightlyRun(1, [buildItem({ id: 'other', check: 'other' })], { commit: 'aaa' });
   const [failure] = buildNightlyPage(buildNightlyRun(2, [lost], { commit: 'bbb' }), [green]).failures;
   expect(failure?.range?.lastPassed?.commit).toBe('aaa');
+});
+
+describe('failures that began in the same commits', () => {
+  const bundled = (name: string, change: Partial<NightlyItem>) => ({
+    bundle: `bundles/${name}.ordeal`,
+    again: `npx ordeal repro bundles/${name}.ordeal`,
+    ...change,
+  });
+  const steps = ['1. start the nodes', '2. the anomaly shows'];
+  const old = buildViolation('Duplicate', '4', bundled('old', { isExact: true }));
+  const flaky = buildViolation('Stale read', '5', bundled('flaky', { finding: { headline: 'Stale.', steps } }));
+  const exact = buildViolation('Early timer', '6', bundled('exact', { isExact: true }));
+  const commits = ['Batch reads', 'Fix a typo'].map((title, index) => ({ commit: `c${index}`, title }));
+  const page = buildNightlyPage(
+    buildNightlyRun(3, [old, flaky, exact], {
+      commit: 'cc',
+      commitLogs: [{ from: 'bb', to: 'cc', count: 2, commits }],
+    }),
+    [buildNightlyRun(1, [buildItem()], { commit: 'aa' }), buildNightlyRun(2, [old, buildItem()], { commit: 'bb' })],
+  );
+
+  it.each([inTerminal, renderSummary, renderIndex])('stand together below them, new and exact first: %#', (show) => {
+    const text = show(page).replace(/<[^>]*>/g, '');
+    const expectedOrder = [
+      'New since bb: 2 failures began in 2 commits',
+      'Batch reads',
+      'Fix a typo',
+      'exact.ordeal --bisect-from bb',
+      exact.fingerprint.id,
+      flaky.fingerprint.id,
+      'Failing after aa: 1 failure began in the commits up to bb',
+      'old.ordeal --bisect-from aa',
+      old.fingerprint.id,
+    ];
+    expect(text).toMatch(new RegExp(expectedOrder.join('.*'), 's'));
+    expect(text.match(/--bisect-from/g)).toHaveLength(2);
+    expect(text).not.toContain('the anomaly shows');
+  });
+});
+
+it('the reruns of a night’s failures end with a total, which has the worst outcome', () => {
+  const outcomes = new Map(Object.entries({ a: 'pass', b: 'violation', c: 'vacuous', d: 'violation' } as const));
+  expect(formatReproTotal(outcomes).trim()).toBe(
+    'VIOLATION  Of 4 failures: 1 gone (a); 2 still failing (b, d); 1 undecided (c).',
+  );
 });
