@@ -36,7 +36,7 @@ export interface Find {
   /** Null for a trial that was only broken or undecided. */
   readonly failure: Failure | null;
   /** What an earlier record says of this trial, or of the one that it repeats. */
-  readonly repeats?: Partial<Pick<Failure, 'fingerprint' | 'rate' | 'code'>> | undefined;
+  readonly repeats?: Partial<Pick<Failure, 'fingerprint' | 'finding' | 'rate' | 'code'>> | undefined;
   /** Those that have run to their end. */
   readonly stages: readonly string[];
   /** Its failures in the list. Empty if it only resembles one that is there. */

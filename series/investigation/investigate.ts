@@ -122,6 +122,7 @@ function save(given: Find, options: SaveOptions): Find {
   const failure: Failure = {
     ...example,
     fingerprint: repeats?.fingerprint ?? original.fingerprint,
+    finding: { ...example.finding, name: (repeats?.finding ?? original.finding).name },
     symptoms: [...Map.groupBy(symptoms, ({ fingerprint }) => fingerprint.id).values()].flatMap(
       ([first]) => first ?? [],
     ),

@@ -155,7 +155,11 @@ async function replayExample(
     // Ids hash the store's name.
     const isRenamed =
       listed.fingerprint.isProvisional || (listed.provenance.storeKey ?? storeKeyOf(spec)) !== storeKeyOf(spec);
-    const repeats = { ...(!isRenamed && { fingerprint: listed.fingerprint }), ...(total.tries > 0 && { rate: total }) };
+    const repeats = {
+      finding: listed.finding,
+      ...(!isRenamed && { fingerprint: listed.fingerprint }),
+      ...(total.tries > 0 && { rate: total }),
+    };
     const done = listed.stages.filter(
       (name) => name === 'rate' || (name === 'shrink' && stage === 'the recorded trial'),
     );
