@@ -6,10 +6,10 @@
  * commit, and a build's cache may lead back to the clone's sources. All are copies, because a build may change them.
  */
 
-import { cpSync, existsSync, mkdtempSync, readdirSync, realpathSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { cpSync, existsSync, readdirSync, realpathSync, rmSync } from 'node:fs';
 import path from 'node:path';
 import { isInside } from '../../../runtime/slashes.ts';
+import { createTemporaryFolder } from '../../../runtime/temporary-folder.ts';
 import { isInstalled } from '../../../trial/project/bisection.ts';
 import { listGitNames, runGit, tryGit } from '../../../trial/project/git.ts';
 
@@ -17,7 +17,7 @@ const SUBMODULE_MODE = '160000';
 
 export class Worktree implements Disposable {
   /** Holds the worktree, and has room for other temporary files. */
-  readonly scratch = realpathSync(mkdtempSync(path.join(tmpdir(), 'ordeal-bisect-')));
+  readonly scratch = realpathSync(createTemporaryFolder().path);
   readonly top: string;
   readonly #clone: string;
 
