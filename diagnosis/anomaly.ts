@@ -5,13 +5,12 @@ import type { Witnesses } from '../checker/loss/fate.ts';
 import { decideFate, mayShowLoss, UNKNOWN_FATE } from '../checker/loss/fate.ts';
 import type { ExaminedHistory } from '../checker/loss/losses.ts';
 import type { Anomaly, Blame } from '../checker/verdict.ts';
+import { findCause, findOffendingCall } from './broken-rule.ts';
 import type { RankedFault } from './faults/anomaly-faults.ts';
 import { rankFaults } from './faults/anomaly-faults.ts';
 import type { FaultPeriod } from './faults/periods.ts';
 import type { Findings } from './findings.ts';
 import { findInAnomaly, type TrialRecord } from './record.ts';
-import type { StaleAnswer } from './stale-answer.ts';
-import { findMissedAcknowledgedWrite, parseStaleAnswer } from './stale-answer.ts';
 
 export interface AnomalyDiagnosis extends Findings {
   /** Computed when first read, because it may search the I/O events, and most anomalies are only ranked. */
@@ -28,13 +27,14 @@ export function buildAnomalyDiagnosis(
   anomaly: Anomaly,
   getBlame: () => Blame | undefined,
 ): AnomalyDiagnosis {
-  const staleAnswer = parseStaleAnswer(record, anomaly);
-  const witnesses = findWitnesses(record, anomaly, staleAnswer);
+  const witnesses = findWitnesses(record, anomaly);
   const core = anomaly.core.flatMap((index) => findInAnomaly(record, anomaly, index) ?? []);
   const fate =
     history && witnesses && mayShowLoss(anomaly) ? decideFate(history, anomaly, witnesses, core) : UNKNOWN_FATE;
   const wronglyAnswered = witnesses?.impossible ?? findInAnomaly(record, anomaly, anomaly.culprit);
-  const findings = { anomaly, core, staleAnswer, witnesses, wronglyAnswered, ...fate };
+  const cause = findCause(record, core);
+  const offendingCall = findOffendingCall(record, anomaly);
+  const findings = { anomaly, core, cause, offendingCall, witnesses, wronglyAnswered, ...fate };
   let faults: RankedFault[] | undefined;
   return {
     ...findings,
@@ -48,8 +48,7 @@ export function buildAnomalyDiagnosis(
   };
 }
 
-function findWitnesses(record: TrialRecord, anomaly: Anomaly, stale: StaleAnswer | null): Witnesses | null {
-  if (stale !== null) return stale.read && { impossible: stale.read, contradicted: findMissedAcknowledgedWrite(stale) };
+function findWitnesses(record: TrialRecord, anomaly: Anomaly): Witnesses | null {
   // Each kind of anomaly lists its roles, such as "read" and "write", with the impossible one first. `facts` maps a
   // role to an operation's index.
   const [first, ...others] = kindOf(anomaly).roles.map((role) => findInAnomaly(record, anomaly, anomaly.facts[role]));

@@ -3,13 +3,15 @@
 import type { Witnesses, WriteFate } from '../checker/loss/fate.ts';
 import type { Anomaly } from '../checker/verdict.ts';
 import { endTimeOf, type Operation } from '../history/operation.ts';
-import type { StaleAnswer } from './stale-answer.ts';
 
 export interface Findings extends WriteFate {
   readonly anomaly: Anomaly;
   /** The operations that prove the anomaly. A crash or an outage has none. */
   readonly core: readonly Operation[];
-  readonly staleAnswer: StaleAnswer | null;
+  /** For what clients saw: the rule that a node broke meanwhile. */
+  readonly cause: Anomaly | undefined;
+  /** For a broken rule: the call whose answer broke it. */
+  readonly offendingCall: Operation | undefined;
   /** Null if the anomaly names no operation. */
   readonly witnesses: Witnesses | null;
   /** The call whose answer is impossible. Undefined if no single one is, as in a cycle of transactions. */

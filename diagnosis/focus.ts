@@ -51,14 +51,14 @@ export function chooseDiagramFocus(record: TrialRecord, first: Findings | undefi
     const elections = findElectionsUntil(record, at).slice(0, 1);
     return { anomaly: null, at, sinceAt: null, nodes, operations: [], elections, logIndex: null, clues: [] };
   }
-  const { anomaly, staleAnswer: stale } = first;
-  const { facts, core, culprit } = anomaly;
-  // The impossible answer, the operation that an invariant names, the write that a stale node had not applied, and the
-  // end of the minimal violating subhistory.
-  const operationIndexes = [culprit, facts.operation, stale?.change?.operation?.index, ...core.slice(-OPERATIONS_MAX)];
+  // Messages show how a rule came to break, rather than what clients made of it.
+  const anomaly = first.cause ?? first.anomaly;
+  const { facts } = anomaly;
+  const { core, culprit } = first.anomaly;
+  const operationIndexes = [culprit, first.offendingCall?.index, ...core.slice(-OPERATIONS_MAX)];
   const operations = record.operations
     .filter(({ index }) => operationIndexes.includes(index))
-    .flatMap(({ index }) => findInAnomaly(record, anomaly, index) ?? []);
+    .flatMap(({ index }) => findInAnomaly(record, first.anomaly, index) ?? []);
   const answers = core.length === 0 ? [] : operations.filter(({ outcome }) => outcome === 'ok');
   const at = Math.max(anomaly.at, ...answers.map(({ completedAt }) => completedAt ?? 0));
   const nodes = [...new Set([...listFailingNodes(anomaly), ...operations.flatMap(({ node }) => node ?? [])])];
@@ -68,7 +68,6 @@ export function chooseDiagramFocus(record: TrialRecord, first: Findings | undefi
   const relevance = ({ node, term }: NodeEvent): number => 2 * +terms.includes(term) + +nodes.includes(node);
   const [latest, ...earlier] = findElectionsUntil(record, at);
   const elections = latest === undefined ? [] : [latest, ...earlier.sort((a, b) => relevance(b) - relevance(a))];
-  const index = stale?.change?.index ?? facts.index;
   return {
     anomaly,
     at,
@@ -76,7 +75,7 @@ export function chooseDiagramFocus(record: TrialRecord, first: Findings | undefi
     nodes: nodes.length > 0 ? nodes : record.trial.nodes,
     operations,
     elections: elections.slice(0, ELECTIONS_MAX),
-    logIndex: index ?? null,
+    logIndex: facts.index ?? null,
     clues: cluesOf(record, anomaly),
   };
 }

@@ -6,6 +6,7 @@ import type { Anomaly } from '../checker/verdict.ts';
 import { isRegisterWrite } from '../history/declarations/questions.ts';
 import { endTimeOf, type Operation } from '../history/operation.ts';
 import type { AnomalyDiagnosis } from './anomaly.ts';
+import { findBrokenRule } from './broken-rule.ts';
 import { showsNoEffect } from './faults/nearby.ts';
 import type { FaultPeriod } from './faults/periods.ts';
 import { isStall } from './faults/periods.ts';
@@ -31,8 +32,8 @@ interface RankingInput {
 }
 
 /**
- * Moves the most convincing anomaly to the front. A script's own calls go before Ordeal's, and then a proved loss goes
- * before a write that was only not found.
+ * Moves the most convincing anomaly to the front. What clients saw goes before a broken rule, a script's own calls go
+ * before Ordeal's, and then a proved loss goes before a write that was only not found.
  */
 export function rankAnomalies(input: RankingInput): readonly Anomaly[] {
   const { record, history, examineAnomaly } = input;
@@ -42,10 +43,12 @@ export function rankAnomalies(input: RankingInput): readonly Anomaly[] {
     const proof = rank < RANKED_MAX && prove(examineAnomaly(anomaly).missingLater);
     return proof ? [proof, anomaly] : [anomaly];
   });
-  const scripted = anomalies.filter(
+  const seenByClients = anomalies.filter(({ violation }) => violation === 'linearizability');
+  const leading = findBrokenRule(record) && seenByClients.length > 0 ? seenByClients : anomalies;
+  const scripted = leading.filter(
     ({ core }) => core.length === 0 || core.some((index) => isScriptedCall(record, index)),
   );
-  const candidates = scripted.some(({ core }) => core.length > 0) ? scripted : anomalies;
+  const candidates = scripted.some(({ core }) => core.length > 0) ? scripted : leading;
   const loss = chooseAnomaly(input, candidates, 'loss');
   const primary = loss && examineAnomaly(loss).loss ? loss : chooseAnomaly(input, candidates, 'missing');
   const hidden = prove(findUnmentionedWrite(input, anomalies));

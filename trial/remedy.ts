@@ -1,6 +1,4 @@
-/**
- * A vacuous trial tested too little to count as a pass. This suggests a command that reruns it with more load or time.
- */
+/** Suggests a command that tests more: after a vacuous trial, the same with more load or time; after a pass, a hunt. */
 
 import type { Verdict } from '../checker/verdict.ts';
 import { hasReason, reasonsOf } from '../history/reasons/reason.ts';
@@ -22,6 +20,13 @@ export function faultsLackedTime(verdict: Verdict): boolean {
       code === 'fault-never-happened' ||
       (code === 'fault-without-effect' && !String(data.name).includes(':') && !data.why),
   );
+}
+
+/** `ordeal run` records those of its arguments that a hunt takes too. */
+export function suggestHunt({ outcome, provenance: { huntArgs } }: TrialData['trial']): Pick<TrialData, 'remedy'> {
+  if (outcome !== 'pass' || !Array.isArray(huntArgs)) return {};
+  const command = ordealCommand('hunt', ...huntArgs.map(String));
+  return { remedy: { name: 'remedy', command, expect: 'many trials, each with other faults' } };
 }
 
 /** Returns nothing if more load or time would not help. `trialArgs` name the trial and its results folder. */

@@ -14,7 +14,7 @@ import { asVerdict } from './stored.ts';
 /** The links for a trial's report. They lead to the other reports in the results folder. */
 export function buildShrinkLinks(database: ResultsDatabase, trial: TrialRow): NonNullable<TrialData['related']> {
   const link = (label: string, { id }: TrialRow, change: string) => ({
-    text: `${label} ${id}: ${change}`,
+    text: `${label} ${id}${change && `: ${change}`}`,
     href: `${id}.html`,
   });
   const linksToShrunk = database
@@ -51,15 +51,22 @@ export function countStoredScript(database: ResultsDatabase, id: string): Script
   });
 }
 
+/** Names only what has changed. Empty if nothing has. */
 function describeChange(database: ResultsDatabase, original: TrialRow, shrunkTrial: TrialRow): string {
-  const count = ({ id }: TrialRow): number =>
-    countStoredScript(database, id)?.operations ?? countMainOperations(database, id);
-  const sizes = `${formatCount(count(original))} → ${pluralize(count(shrunkTrial), 'operation')}`;
-  // On processes, the gain is in the faults.
-  const countFaults = ({ id }: TrialRow): number => database.readFaults(id).length;
-  const hasScenario = shrunkTrial.provenance.scenario !== undefined;
-  const faults = hasScenario ? `, ${countFaults(original)} → ${pluralize(countFaults(shrunkTrial), 'fault')}` : '';
-  return [sizes + faults, describeAnomalyChange(original, shrunkTrial) ?? []].flat().join('; ');
+  const compare = (noun: string, count: (trial: TrialRow) => number): string[] => {
+    const before = count(original);
+    const after = count(shrunkTrial);
+    return before === after ? [] : [`${formatCount(before)} → ${pluralize(after, noun)}`];
+  };
+  const sizes = [
+    ...compare(
+      'operation',
+      ({ id }) => countStoredScript(database, id)?.operations ?? countMainOperations(database, id),
+    ),
+    ...compare('fault', ({ id }) => database.readFaults(id).length),
+    ...compare('node', ({ nodes }) => nodes.length),
+  ];
+  return [sizes.join(', '), describeAnomalyChange(original, shrunkTrial)].filter(Boolean).join('; ');
 }
 
 function describeAnomalyChange({ anomaly: before }: TrialRow, { anomaly: after }: TrialRow): string | null {

@@ -27,7 +27,7 @@ import { formatCheckCommand } from './imported/check-command-line.ts';
 import { historySourceOf } from './imported/history-source.ts';
 import { InputError } from './input-error.ts';
 import { formatNextStep } from './next-step.ts';
-import { suggestRemedy } from './remedy.ts';
+import { suggestHunt, suggestRemedy } from './remedy.ts';
 import { formatReplayCommand, isReplTrial } from './repl/record.ts';
 import { describeReproRateAt, PROCESS_TRIES, sumReproRates } from './repro-rate.ts';
 import { buildShrinkLinks } from './shrunk.ts';
@@ -91,6 +91,7 @@ export function loadTrialData(database: ResultsDatabase, id: string, bundle: str
     messageTotal: total,
     io: database.readIoRecord(id),
     ...(bundle === null && suggestRemedy(summary.verdict, summary.trial.spec, [id, ...storeFlag(database)])),
+    ...(bundle === null && suggestHunt(summary.trial)),
     logs: database.readLogLines(id),
     logCommand: ordealCommand('logs', ...trialArgs),
     exportCommand: `${ordealCommand('export', ...trialArgs)} > history.ndjson`,

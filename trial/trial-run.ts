@@ -81,6 +81,8 @@ export class TrialRun {
   #driveResult: DriveResult | null = null;
   /** Called once there is a reason to end the trial early. */
   #onProblem: () => void = () => {};
+  #onInvariantBroken: () => void = () => {};
+  #traceHashAtBreak: string | undefined;
   #now: () => number = () => 0;
   #operationOf: (client: number) => number | null = () => null;
 
@@ -110,6 +112,8 @@ export class TrialRun {
           this.#sanitizerReports.set(serial, toSanitizerAnomaly(reason, at));
           return;
         }
+        // A node that has broken an invariant may well crash next, which is no failure of its own.
+        if (this.#traceHashAtBreak !== undefined && parseFailureDetail(detail).node !== undefined) return;
         this.failures.push({ at: this.#now(), reason, detail });
         this.#onProblem();
       },
@@ -117,12 +121,12 @@ export class TrialRun {
         this.#clues.push({ rule, text, at, nodes, messages: facts.messages ?? [] }),
       operationOf: (client) => this.#operationOf(client),
       invariantBroken: (violation, client) => {
-        if (this.#isSealed) return;
+        if (this.#isSealed || this.#traceHashAtBreak !== undefined) return;
         const anomaly = toInvariantAnomaly(violation, client === null ? null : this.#operationOf(client));
         if (system.selfTest?.reportedLast.includes(violation.invariant)) this.#fallbackAnomalies.push(anomaly);
         else {
           this.anomalies.push(anomaly);
-          this.#onProblem();
+          this.#onInvariantBroken();
         }
       },
     };
@@ -131,6 +135,14 @@ export class TrialRun {
   /** The driver's result; null until the trial ends. */
   get result(): DriveResult | null {
     return this.#driveResult;
+  }
+
+  /**
+   * Defined once a simulated event has broken an invariant. The trace ends with that event. The simulation goes on only
+   * to show what the waiting clients get.
+   */
+  get traceHashAtBreak(): string | undefined {
+    return this.#traceHashAtBreak;
   }
 
   /** Records a harness failure. */
@@ -171,6 +183,7 @@ export class TrialRun {
       this.#onProblem = () => {
         if (spec.bugs.length === 0 || this.anomalies.length > 0) driver.abandon();
       };
+      this.#onInvariantBroken = () => driver.drain();
       options.signal?.addEventListener('abort', () => driver.abandon(), { signal: listening.signal });
       const report = (): void => options.onProgress?.(driver.progress());
       const reporting = options.onProgress === undefined ? undefined : setInterval(report, PROGRESS_EVERY_MS);
@@ -180,7 +193,12 @@ export class TrialRun {
       driver.start(options.preflight);
       if (options.signal?.aborted) driver.abandon();
       if (this.failures.length > 0) this.#onProblem();
-      advance(() => this.#driveResult !== null, report)
+      // The simulator asks after each event.
+      const isOver = (): boolean => {
+        if (this.anomalies.length > 0) this.#traceHashAtBreak ??= run.simulated?.traceHash();
+        return this.#driveResult !== null;
+      };
+      advance(isOver, report)
         .then(resolve, (error: unknown) => {
           this.recordFailure(world.clock.now(), reasonFor(error));
           driver.abandon();

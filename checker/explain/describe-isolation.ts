@@ -45,6 +45,12 @@ export const describeExample = (
   return `${describeCycle(first, others, describer, operationAt, formatDuration)}${outsideTransactions === null ? describer.describeWriteConflict(example) : `; ${outsideTransactions.text}`}`;
 };
 
+/** The first edge of a cycle that has a key and a value. Time alone makes no cycle. */
+export const describeFirstEdge = (example: Anomaly, operationAt: OperationAt): string =>
+  new ExampleDescriber(example, operationAt).describeEdge(
+    example.circle.find((edge) => !isTimeEdge(edge)) as ProvenEdge,
+  );
+
 const describeCycle = (
   first: ProvenEdge,
   others: readonly ProvenEdge[],
@@ -356,7 +362,7 @@ class ExampleDescriber {
       case 'G1b':
         return `${who} saw ${other} to ${keyName}, but not what the same transaction wrote there later`;
       case 'future-read':
-        return `${who} read a value of ${keyName} that its own transaction wrote only later`;
+        return `${who} read ${keyName} = ${formatList(value)}, which its own transaction wrote only later`;
       case 'internal': {
         const read = `${who} read ${keyName} = ${formatList(value)}`;
         if (second === undefined) return `${read}, but had just found something else`;
@@ -366,7 +372,10 @@ class ExampleDescriber {
         return `${read}, but had written ${shortJson(before)} there before, in the same transaction`;
       }
       case 'lost-update':
-        return `${who} and ${second === undefined ? 'another client' : this.nameOf(second.transaction)} read the same version of ${keyName}, and both ${this.isAppend(first) ? 'appended to it' : 'replaced it'}, each without the other's change`;
+        return `${who} and ${second === undefined ? 'another client' : this.nameOf(second.transaction)} read the same version of ${keyName}, and both ${this.isAppend(first) ? 'appended to it' : 'replaced it'} (${steps
+          .slice(0, 2)
+          .map((step) => shortJson(this.step(step)[2] ?? null))
+          .join(' and ')}), each without the other's change`;
       case 'no-order':
         return 'no order of these transactions explains their reads';
       default:

@@ -156,14 +156,21 @@ export function classifySetCore(part: RejectedPartition, core: readonly CheckedC
       if (seen !== undefined && !isPresent) return classifyAs('seen-then-gone', { ...roles, other: seen.id }, facts);
     }
   const [a, b] = core.filter((call) => listOf(call) !== null);
-  if (a === undefined || b === undefined || !hasExtraElement(a, b) || !hasExtraElement(b, a)) return null;
+  if (a === undefined || b === undefined) return null;
+  const onlyInRead = findExtraElement(b, a);
+  const onlyInOther = findExtraElement(a, b);
+  if (onlyInRead === undefined || onlyInOther === undefined) return null;
   // The report also names the core's other operations, except adds that report nothing about the set.
   const others = core.filter(({ input, output }) => input.f !== 'add' || typeof output === 'boolean');
-  return withPremises(classifyAs('contradicting-reads', { read: b.id, other: a.id }), others);
+  return withPremises(
+    classifyAs('contradicting-reads', { read: b.id, other: a.id }, { onlyInRead, onlyInOther }),
+    others,
+  );
 }
 
-/** Whether one read lists an element that the other lacks. */
-function hasExtraElement(read: CheckedCall, other: CheckedCall): boolean {
+/** An element that one read lists and the other lacks, as a sentence shows it. */
+function findExtraElement(read: CheckedCall, other: CheckedCall): string | undefined {
   const listed = new Set(listOf(other)?.map(toMapKey));
-  return (listOf(read) ?? []).some((element) => !listed.has(toMapKey(element)));
+  const element = listOf(read)?.find((candidate) => !listed.has(toMapKey(candidate)));
+  return element === undefined ? undefined : formatBriefly(element);
 }

@@ -141,6 +141,7 @@ async function runAndPrintTrial(
     .record(spec, {
       ...createSingleTrialOptions(),
       ...options,
+      ...(flags.huntArgs && { origin: { huntArgs: flags.huntArgs } }),
       failFast,
       warnsEarly: !quiet,
       onRerun: () =>

@@ -13,10 +13,12 @@ import type { TrialOutcome } from '../../history/trial-records.ts';
 import { appendTestedSystem, describeTestedSystem } from '../../reports/tested-system.ts';
 import { formatTime } from '../../reports/times.ts';
 import { describeCoverage, describeUnusedLinks, listCoverageGaps } from '../../reports/trial/coverage.ts';
+import { isAnswered } from '../../reports/trial/page-data/availability.ts';
 import { formatPerformanceRows } from '../../reports/trial/performance-figures.ts';
 import { BRIEF_STEPS_MAX, formatScriptSteps } from '../../reports/trial/script-steps.ts';
 import { describeNearestFaults } from '../../reports/trial/sentence/circumstances.ts';
 import { createSentenceContext } from '../../reports/trial/sentence/context.ts';
+import { quoteExit } from '../../reports/trial/sentence/crash.ts';
 import { describeConsistencyLevels } from '../../reports/trial/sentence/levels.ts';
 import { describePowerLoss } from '../../reports/trial/sentence/power-loss.ts';
 import { describeRefusedCalls } from '../../reports/trial/sentence/refused-calls.ts';
@@ -126,6 +128,7 @@ function buildTrialResult(trial: JudgedTrial, spec: CompleteSpec, data: TrialDat
     script: formatScriptSteps(data, BRIEF_STEPS_MAX),
     notes: [
       ['when', primary !== undefined && !flags.verbose && describeNearestFaults(createSentenceContext(data, primary))],
+      ['output', primary !== undefined && !flags.verbose && quoteExit(data, primary)],
       ...labelRows('note', caveats),
       ['note', describeCommonError(data)],
       ['figures', isPass && !flags.verbose && figures && summarizeFigures(figures)],
@@ -195,7 +198,7 @@ function listNextSteps({ verdict: { outcome }, stored }: JudgedTrial, { huntArgs
 function describeCommonError({ operations, trial, verdict }: TrialData): string | null {
   const hasFailedPreflight = verdict.misunderstanding !== undefined;
   if (trial.outcome === 'violation' || hasFailedPreflight) return null;
-  const failed = operations.filter(({ outcome }) => outcome !== 'ok').length;
+  const failed = operations.filter((operation) => !isAnswered(operation)).length;
   const common = findMostCommonError(operations);
   if (common === undefined || failed <= operations.length / 2) return null;
   const [error, times] = common;

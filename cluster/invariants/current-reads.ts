@@ -7,33 +7,9 @@
  * InvariantChecker calls these hooks while the built-in cluster runs in the simulator.
  */
 
-import type { Json } from '../../history/operation.ts';
-import type { InvariantFacts } from '../../history/schemas/anomaly-facts.ts';
-import type { CommittedHistory } from '../../world/raft-rules/committed-history.ts';
-import type { KvCommand } from '../kv/command.ts';
 import type { Invariant, InvariantContext } from './invariant.ts';
-import { findMissedChanges } from './missed-changes.ts';
 
-export function currentReads(context: InvariantContext, history: CommittedHistory): Invariant {
-  /**
-   * Describes the effect on the client: the answer it got, the correct answer, and the last change that the read
-   * missed.
-   */
-  const buildStaleReadFacts = (command: KvCommand, answer: Json, from: number, to: number): InvariantFacts => {
-    if (command.f !== 'get') return {};
-    const missed = findMissedChanges(context.nodes, command.key, answer, from, to);
-    const last = missed?.changes.at(-1);
-    return {
-      key: command.key,
-      answer,
-      ...(missed === null ? {} : { wouldBe: missed.wouldBe, missed: missed.changes.length }),
-      ...(last === undefined ? {} : { change: last.command as unknown as Json, changeIndex: last.index }),
-      ...(last === undefined
-        ? {}
-        : { changeBy: history.at(last.index).node, changeTerm: history.at(last.index).committerTerm }),
-    };
-  };
-
+export function currentReads(context: InvariantContext): Invariant {
   return {
     responded({ id, view, replica }, { request, committedBefore }, response) {
       if (request.kind !== 'read' || !response.ok || replica === null || !('result' in response)) return;
@@ -41,16 +17,16 @@ export function currentReads(context: InvariantContext, history: CommittedHistor
       if (appliedIndex >= committedBefore) return;
       context.reportViolation(
         'current reads',
-        `${id} answered a read from its state at index ${appliedIndex}, but index ${committedBefore} was committed before the read arrived`,
+        `${id} answered a read before applying entry ${committedBefore}, which was already committed when the read arrived`,
         [id],
         {
+          index: committedBefore,
           appliedIndex,
-          committedBefore,
           role: view.role,
           term: view.term,
           command: JSON.stringify(request.command),
+          answer: response.result,
           request: request.id,
-          ...buildStaleReadFacts(request.command, response.result, appliedIndex, committedBefore),
         },
       );
     },

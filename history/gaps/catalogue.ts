@@ -18,7 +18,15 @@ export interface Missing {
   readonly list: string;
   /** A name for an example. */
   readonly first: string;
+  /** The reason for each name, or ''. */
+  readonly reasons: Names;
 }
+
+/** By the reason why a method was not called. */
+const METHOD_REMEDIES: { readonly [reason: string]: string } = {
+  'deletes are off': 'a hunt deletes keys, unless it has --no-deletes',
+  'the client lacks it': 'give the client those that the store has',
+};
 
 export const GAPS = {
   'no-hunt': () => ['no hunt ran', 'raise hunt.share above 0'],
@@ -90,9 +98,11 @@ export const GAPS = {
     'on processes, inherited variables are not recorded',
     'set those that the failure needs',
   ],
-  methods: ({ list }: Missing) => [
+  methods: ({ list, reasons }: Missing) => [
     `untested methods: ${list}`,
-    'give the client those that the store has, and test longer or with a --workload that calls them',
+    [
+      ...new Set(reasons.map((why) => METHOD_REMEDIES[why] ?? 'test longer, or with a --workload that calls them')),
+    ].join('; '),
   ],
   'no-overlap': () => ['hardly any operations overlapped', 'raise --rate or --clients'],
   'no-renewal': (why: string) => [`no lease was renewed, because ${why}`, 'change that to test renewals'],

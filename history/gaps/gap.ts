@@ -30,7 +30,7 @@ export function expecting(kind: GapKind, planned: Iterable<Planned>): Gap {
   }
   const list = [...reasons].map(([name, why]) => (why === '' ? name : `${name} (${why})`)).join(', ');
   const [first = ''] = reasons.keys();
-  return { ...createGap(kind, { list, first }), missing: Object.fromEntries(reasons) };
+  return { ...createGap(kind, { list, first, reasons: [...reasons.values()] }), missing: Object.fromEntries(reasons) };
 }
 
 /** Subtracts what was done from what was planned, and leaves one gap for each kind. Other gaps stay as they are. */

@@ -361,7 +361,7 @@ export const SENTENCES = {
   'canary-missed': ({ name, cause }: StringFields<'name' | 'cause'>) => `the canary ${name} was not caught by ${cause}`,
   'corpus-regressed': ({ name, problem }: StringFields<'name' | 'problem'>) =>
     problem.startsWith(`${name} `) ? `the regression ${problem}` : `the regression ${name}: ${problem}`,
-  'item-hung': ({ why }: StringFields<'why'>) => `it was killed: ${why}, and it did not stop`,
+  'item-hung': ({ why }: StringFields<'why'>) => `it was killed because it kept running after ${why}`,
   'item-exited': ({ name, cause }: StringFields<'name' | 'cause'>) =>
     `its process ended (${name})${cause === '' ? ', and said nothing' : `: ${cause}`}`,
 } satisfies { readonly [code: string]: (data: never) => string };

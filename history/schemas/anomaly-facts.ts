@@ -59,6 +59,9 @@ const DATA_TYPE_FACTS = {
   after: json,
   // Sets, queues and jobs. `more` counts the others with the same fate.
   element: text,
+  /** Of two contradicting reads: a part that only the `read` has, and one that only the `other` has. */
+  onlyInRead: text,
+  onlyInOther: text,
   job: text,
   more: number,
   times: number,
@@ -122,6 +125,8 @@ const INVARIANT_FACTS = {
   /** When the earlier of two conflicting events happened. */
   sinceAt: number,
   messages: list(z.object({ from: text, to: text, sentAt: number })),
+  /** The id of the message that a node was handling when the invariant broke. */
+  handledMessage: number,
   logs: list(
     z.object({
       node: text,
@@ -135,15 +140,9 @@ const INVARIANT_FACTS = {
       terms: list(number.nullable()),
     }),
   ),
-  // A read from an old state, and the newest `change` that the node lacked
-  key: text,
+  // A read from an old state
   answer: json,
-  wouldBe: json,
   appliedIndex: number,
-  committedBefore: number,
-  changeIndex: number,
-  changeBy: text,
-  changeTerm: number,
 };
 
 const LIVENESS_FACTS = {

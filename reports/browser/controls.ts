@@ -8,7 +8,7 @@ import { createElement } from './element.ts';
 import { findTimedOrder } from './linearization-points.ts';
 import type { TimelineModel } from './model.ts';
 import { selectAdjacentOperation, showNextAnomaly } from './navigation.ts';
-import { findOperations } from './search.ts';
+import { findOperations, isSearching } from './search.ts';
 import type { View } from './timeline/view.ts';
 
 /** The key selector lists at most this many keys. Search still finds the others. */
@@ -126,14 +126,15 @@ function createSearchField(
     }, 120);
   });
   // The URL can also set the search.
-  view.listen(({ search, selected }, before) => {
-    if (search === before.search && selected === before.selected) return;
+  view.listen((state, before) => {
+    const { search, selected, key } = state;
+    if (search === before.search && selected === before.selected && key === before.key) return;
     if (search !== before.search && input.value !== search) input.value = search;
-    const hits = findOperations(model, search);
-    const selectedHit = selected?.kind === 'op' ? (hits?.findIndex(({ index }) => index === selected.index) ?? -1) : -1;
-    const total = hits === null ? '' : formatCount(hits.length);
-    hitCounter.textContent =
-      hits === null ? '' : selectedHit < 0 ? `${total} found` : `${formatCount(selectedHit + 1)} of ${total}`;
+    const hits = findOperations(model, state);
+    const selectedHit = selected?.kind === 'op' ? hits.findIndex(({ index }) => index === selected.index) : -1;
+    const total = formatCount(hits.length);
+    const count = selectedHit < 0 ? `${total} found` : `${formatCount(selectedHit + 1)} of ${total}`;
+    hitCounter.textContent = isSearching(state) ? count + (key === null ? '' : ` on ${formatKeyName(key)}`) : '';
   });
   input.addEventListener('keydown', (event) => {
     if (event.key === 'Enter') {

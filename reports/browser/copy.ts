@@ -1,16 +1,17 @@
 /** Sets up the copy buttons. They need a fallback, because pages opened from disk may be denied the Clipboard API. */
 
 export function wireCopyButtons(): void {
-  for (const button of document.querySelectorAll<HTMLButtonElement>('button[data-copy]'))
+  for (const button of document.querySelectorAll<HTMLButtonElement>('button[data-copy]')) {
+    const label = button.textContent;
     button.addEventListener('click', () => {
       void copyText(button.dataset.copy ?? '').then((copied) => {
-        const idleLabel = 'Copy';
         button.textContent = copied ? 'Copied' : 'Press Ctrl+C';
         setTimeout(() => {
-          button.textContent = idleLabel;
+          button.textContent = label;
         }, 1600);
       });
     });
+  }
 }
 
 /** Copies text to the clipboard. Returns false if the browser does not allow it. */

@@ -3,8 +3,6 @@
  * shortcuts.
  */
 
-import { isAboutKey } from '../../history/declarations/keys-and-values.ts';
-import type { Operation } from '../../history/operation.ts';
 import type { TimelineModel } from './model.ts';
 import { findOperations } from './search.ts';
 import type { View } from './timeline/view.ts';
@@ -35,28 +33,19 @@ export function selectAdjacentFault({ bands, end }: TimelineModel, view: View, d
   view.reveal(next.startedAt, next.endedAt ?? end);
 }
 
-/**
- * Selects the next or previous operation. Stays within the search results or, without a search, on the focused key if
- * any.
- */
+/** Selects the next or previous operation among those of the chosen key and the search. */
 export function selectAdjacentOperation(model: TimelineModel, view: View, direction: 1 | -1): void {
-  const { selected, key, search, from, to } = view.state;
-  const operations = findOperations(model, search) ?? model.page.operations;
-  const isEligible = (operation: Operation): boolean =>
-    search.trim() !== '' || key === null || isAboutKey(operation, key);
+  const { selected, from, to } = view.state;
+  const operations = findOperations(model, view.state);
   const middle = (from + to) / 2;
   const selectedIndex = selected?.kind === 'op' ? selected.index : null;
   const next =
     direction === 1
-      ? operations.find(
-          (operation) =>
-            isEligible(operation) &&
-            (selectedIndex === null ? operation.invokedAt >= middle : operation.index > selectedIndex),
+      ? operations.find(({ invokedAt, index }) =>
+          selectedIndex === null ? invokedAt >= middle : index > selectedIndex,
         )
-      : operations.findLast(
-          (operation) =>
-            isEligible(operation) &&
-            (selectedIndex === null ? operation.invokedAt < middle : operation.index < selectedIndex),
+      : operations.findLast(({ invokedAt, index }) =>
+          selectedIndex === null ? invokedAt < middle : index < selectedIndex,
         );
   if (next === undefined) return;
   view.select({ kind: 'op', index: next.index });

@@ -2,7 +2,6 @@
  * Lists the operations of the timeline's window in a table, for readers who can't see the canvas or want exact numbers.
  */
 
-import { isAboutKey } from '../../history/declarations/keys-and-values.ts';
 import { isPlainRead } from '../../history/declarations/questions.ts';
 import type { Operation } from '../../history/operation.ts';
 import { formatCount, pluralize } from '../../runtime/text.ts';
@@ -41,20 +40,16 @@ export function mountOperationsTable(root: HTMLElement, model: TimelineModel, vi
   const nextButton = createElement('button', { type: 'button' }, 'Later');
   const buttons = createElement('p', { class: 'buttons' }, previousButton, nextButton);
   const draw = (): void => {
-    const { from, to, key, search } = view.state;
-    const hits = findOperations(model, search) ?? model.page.operations;
-    const inWindow = hits.filter(
-      (operation) =>
-        operation.invokedAt <= to &&
-        (operation.completedAt ?? model.end) >= from &&
-        (key === null || isAboutKey(operation, key) || search !== ''),
+    const { from, to, key } = view.state;
+    const inWindow = findOperations(model, view.state).filter(
+      ({ invokedAt, completedAt }) => invokedAt <= to && (completedAt ?? model.end) >= from,
     );
     const pageCount = Math.max(1, Math.ceil(inWindow.length / ROWS_MAX));
     page = Math.min(page, pageCount - 1);
     const first = page * ROWS_MAX;
     const shown = inWindow.slice(first, first + ROWS_MAX);
     body.replaceChildren(...shown.flatMap((operation) => createRows(operation, model, view)));
-    const keyPhrase = key === null || search !== '' ? '' : ` on key ${formatValue(key)}`;
+    const keyPhrase = key === null ? '' : ` on key ${formatValue(key)}`;
     const rangePhrase =
       pageCount > 1 ? `Showing ${formatCount(first + 1)} to ${formatCount(first + shown.length)} of ` : '';
     const windowPhrase = formatTimeRange(from, to, chooseWindowScale(model, view.state, WINDOW_RESOLUTION));

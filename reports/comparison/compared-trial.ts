@@ -3,8 +3,9 @@
 import { diagnose, diagnoseAnomaly } from '../../diagnosis/diagnose.ts';
 import type { FaultPeriod } from '../../diagnosis/faults/periods.ts';
 import { actsOn, updatesState } from '../../history/declarations/questions.ts';
-import { endTimeOf, type Operation } from '../../history/operation.ts';
+import { endTimeOf } from '../../history/operation.ts';
 import type { FaultRecord, TrialOutcome } from '../../history/trial-records.ts';
+import { createSilenceMeasure, isAnswered } from '../trial/page-data/availability.ts';
 import { computeChartSeries } from '../trial/page-data/series.ts';
 import { describeTrialVerdict } from '../trial/sentence/verdict.ts';
 import type { TrialData } from '../trial/trial-data.ts';
@@ -57,7 +58,7 @@ export function summarizeForComparison(
   const { lost, count } = (primary && diagnoseAnomaly(data, primary).loss) ?? { ...losses, count: losses.lost.size };
   // In a register, a later write hides the loss of an earlier one.
   const showsEveryLoss = writes.length > 0 && writes.every((call) => actsOn(call, 'set') || actsOn(call, 'queue'));
-  const answered = operations.filter(({ outcome }) => outcome === 'ok');
+  const answered = operations.filter(isAnswered);
   const beganAt = operations.reduce((first, { invokedAt }) => Math.min(first, invokedAt), trial.durationNs);
   const bins = Array.from({ length: BIN_COUNT }, () => ({ kept: 0, lost: 0 }));
   for (const operation of answered) {
@@ -76,7 +77,7 @@ export function summarizeForComparison(
     lost: showsEveryLoss && (count > 0 || losses.notFound.size === 0) ? count : null,
     operations: operations.length,
     unanswered: operations.length - answered.length,
-    silenceNs: findLongestOutageNs(answered, beganAt, beganAt + lengthNs),
+    silenceNs: createSilenceMeasure(operations)(beganAt, beganAt + lengthNs),
     latency: computeChartSeries(operations, faults, [], trial.durationNs).overall,
     beganAt,
     durationNs: trial.durationNs,
@@ -84,15 +85,4 @@ export function summarizeForComparison(
     periods,
     bins,
   };
-}
-
-function findLongestOutageNs(answered: readonly Operation[], from: number, to: number): number {
-  const completionTimes = answered.map(endTimeOf).filter((at) => at < to);
-  let longest = 0;
-  let last = from;
-  for (const at of [...completionTimes.sort((a, b) => a - b), to]) {
-    longest = Math.max(longest, at - last);
-    last = at;
-  }
-  return longest;
 }

@@ -15,7 +15,8 @@ import { renderTimeline } from '../static-timeline/picture.ts';
 import type { StaticLane } from '../static-timeline/timeline.ts';
 import { formatDuration, formatTime, formatTimeRange, type TimeScale } from '../times.ts';
 import { faultNameOf } from '../trial/faults/describe.ts';
-import type { SystemResult } from './compared-trial.ts';
+import { faultIndexOf } from '../trial/faults/effective.ts';
+import { BIN_COUNT, type SystemResult } from './compared-trial.ts';
 import { describeComparison, formatSystemName } from './sentence.ts';
 
 export interface ComparisonPage {
@@ -34,7 +35,7 @@ const TENTHS_OF_SECOND: TimeScale = { unit: 's', decimals: 1 };
 export function renderComparison(comparison: ComparisonPage): string {
   const { trials, command, seed } = comparison;
   const sentence = describeComparison(trials);
-  const sameSeed = `The same seed (${seed}) gives the same faults at the same times. Each system’s behaviour still varies a little between runs.`;
+  const sameSeed = `The same seed (${seed}) gives the same faults. Each system’s behaviour still varies a little between runs.`;
   const body = html`<main class="comparison">
 <header><p class="brand">Ordeal comparison</p><h1>${sentence}</h1>${renderIntroduction(comparison)}</header>
 <div class="systems">${trials.map(renderSystemCard)}</div>
@@ -58,10 +59,10 @@ function describeFaults([first]: readonly SystemResult[]): string {
   const to = (fault.endedAt ?? first.durationNs) - first.beganAt;
   const isLeaderCutOff = blocksLinks(fault) && fault.params.shape === 'leader';
   const singleFaultText = isLeaderCutOff
-    ? `After ${formatTime(from, TENTHS_OF_SECOND)} each system’s leader (the node that accepts writes) ` +
+    ? `When the clients had run for ${formatTime(from, TENTHS_OF_SECOND)}, each system’s leader (the node that accepts writes) ` +
       `was cut off from the other nodes for about ${formatTime(to - from, TENTHS_OF_SECOND)}.`
     : 'There was one fault, the same for all.';
-  return `${another === undefined ? singleFaultText : 'All had the same faults at the same times.'} Then everything was repaired, and the clients read the data back.`;
+  return `${another === undefined ? singleFaultText : 'All had the same faults, equally long after their clients began.'} Then everything was repaired, and the clients read the data back.`;
 }
 
 function renderSystemCard(trial: SystemResult): Markup {
@@ -112,27 +113,29 @@ function explainOutcome({ outcome, lost, answeredWrongly }: SystemResult): strin
   }
 }
 
-/** One lane for each system, all on the same axes. */
+/** One lane for each system, all on the same axes. As in its report, a system's time counts from its start. */
 function renderAnswers({ trials, timeMs }: ComparisonPage): Markup | null {
   const title = 'Answers over time';
   const peak = Math.max(1, ...trials.flatMap(({ bins }) => bins.map(({ kept, lost }) => kept + lost)));
-  const lanes = trials.map((trial) => buildLane(trial, peak));
+  const binNs = (timeMs * 1e6) / BIN_COUNT;
+  const binCount = BIN_COUNT + Math.max(...trials.map(({ beganAt }) => Math.round(beganAt / binNs)));
+  const lanes = trials.map((trial) => {
+    const first = Math.round(trial.beganAt / binNs);
+    const bins = Array.from({ length: binCount }, (_, bin) => trial.bins[bin - first] ?? { kept: 0, lost: 0 });
+    return buildLane({ ...trial, bins }, peak);
+  });
   const note =
     'Faults are shaded. All nodes shared one machine and one disk, so compare the lost writes rather than the speed.';
-  const picture = renderTimeline({ title, lanes, times: { from: 0, to: timeMs * 1e6 }, scale: TENTHS_OF_SECOND });
+  const picture = renderTimeline({ title, lanes, times: { from: 0, to: binCount * binNs }, scale: TENTHS_OF_SECOND });
   return renderSection(title, [picture, renderParagraph(note, 'note')]);
 }
 
-function buildLane({ system, lost, bins, periods, beganAt }: SystemResult, peak: number): StaticLane {
+function buildLane({ system, lost, bins, periods }: SystemResult, peak: number): StaticLane {
   const losses = { style: 'lost', label: 'confirmed, and lost later', counts: bins.map((bin) => bin.lost) } as const;
   const answers = { style: 'ok', label: 'answered', counts: bins.map((bin) => bin.kept) } as const;
   return {
     histogram: { title: formatSystemName(system), layers: lost ? [losses, answers] : [answers], peak },
-    shades: periods.map(({ startedAt, endedAt }) => ({
-      from: startedAt - beganAt,
-      to: endedAt === null ? null : endedAt - beganAt,
-      style: 'fault',
-    })),
+    shades: periods.map(({ startedAt: from, endedAt: to }) => ({ from, to, style: 'fault' })),
   };
 }
 
@@ -141,17 +144,15 @@ function renderFaultTable(trials: readonly SystemResult[]): Markup | null {
     trial.faults.length > longest.faults.length ? trial : longest,
   );
   if (trialWithMostFaults.faults.length === 0) return null;
-  const formatPeriod = ({ beganAt }: SystemResult, { startedAt, endedAt }: FaultRecord): string =>
+  const formatPeriod = ({ startedAt, endedAt }: FaultRecord): string =>
     endedAt === null
-      ? `${formatTime(startedAt - beganAt, TENTHS_OF_SECOND)} to the end`
-      : formatTimeRange(startedAt - beganAt, endedAt - beganAt, TENTHS_OF_SECOND);
+      ? `${formatTime(startedAt, TENTHS_OF_SECOND)} to the end`
+      : formatTimeRange(startedAt, endedAt, TENTHS_OF_SECOND);
   const rows = trialWithMostFaults.faults.map(({ index }) => {
     const cells = trials.map((trial) => {
-      const periods = trial.periods.filter(
-        (period) => (period.restart ? period.restart.partOf : period)?.index === index,
-      );
+      const periods = trial.periods.filter((period) => faultIndexOf(period) === index);
       const lines = periods.map(
-        (fault) => html`<div>${faultNameOf(fault)}<br><span class="n">${formatPeriod(trial, fault)}</span></div>`,
+        (fault) => html`<div>${faultNameOf(fault)}<br><span class="n">${formatPeriod(fault)}</span></div>`,
       );
       return html`<td>${lines.length === 0 ? '–' : lines}</td>`;
     });

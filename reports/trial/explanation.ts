@@ -3,12 +3,9 @@
  * the proof. Also lists the trial's other anomalies.
  */
 
-import { ANOMALY_KINDS } from '../../checker/explain/kinds.ts';
 import type { Anomaly } from '../../checker/verdict.ts';
 import { diagnose, diagnoseAnomaly } from '../../diagnosis/diagnose.ts';
 import { findSplitBrain } from '../../diagnosis/nodes/minority-leaders.ts';
-import type { StaleAnswer } from '../../diagnosis/stale-answer.ts';
-import { findMissedAcknowledgedWrite, isWrongAnswer } from '../../diagnosis/stale-answer.ts';
 import { formatCount, truncate } from '../../runtime/text.ts';
 import { type Content, html, type Markup } from '../escape.ts';
 import { renderCollapsed, renderFoldedSection, renderList, renderParagraph, renderSection } from '../parts.ts';
@@ -33,7 +30,7 @@ import {
   describeMalformedAnswer,
   describeUndecidedKeys,
 } from './sentence/verdict.ts';
-import { renderSystemAnomaly } from './system-anomaly.ts';
+import { renderRawFacts, renderSystemAnomaly } from './system-anomaly.ts';
 import { renderAnomalyCounts, renderConsistencyLevels, renderStandaloneHistory } from './transaction-levels.ts';
 import { isImportedHistory, type TrialData } from './trial-data.ts';
 
@@ -41,14 +38,14 @@ const OTHERS_MAX = 20;
 /** A step that uses more operations does not list their letters. */
 const LETTERS_MAX = 8;
 
-export function renderExplanation(context: SentenceContext): Markup | null {
-  const { data, anomaly } = context;
+export function renderExplanation(context: SentenceContext): Content {
+  const { data, anomaly, cause } = context;
   const core = selectShownCore(data, anomaly);
   const scale = chooseAnomalyScale(data, anomaly);
   const { lead } = describeAnomaly(data, anomaly, 'brief');
   const account = [capitalize(lead, data.trial.nodes), describeConfirmation(anomaly)];
   const body = [
-    renderParagraph(explainAnomalyKind(data, anomaly), 'meaning'),
+    renderParagraph(displayedKindOf(data, anomaly).meaning, 'meaning'),
     // For a file, these name the assumptions that the violation rests on.
     isImportedHistory(data.trial)
       ? data.verdict.reasons.map((note) => renderParagraph(`Note: ${note}`, 'meaning'))
@@ -67,22 +64,18 @@ export function renderExplanation(context: SentenceContext): Markup | null {
     renderStandaloneHistory(data, anomaly),
     data.verdict.isolation === undefined ? renderOtherAnomaliesLink(data) : renderAnomalyCounts(data),
   ];
-  return renderSection(
-    anomaly.core.length === 0 ? 'What was seen' : ['Why this is impossible', renderKeyName(data, anomaly)],
-    body,
-    'why',
-  );
+  const title = anomaly.core.length === 0 ? 'What was seen' : ['Why this is impossible', renderKeyName(data, anomaly)];
+  return [renderSection(title, body, 'why'), cause ? renderCause(data, cause) : null];
+}
+
+function renderCause(data: TrialData, rule: Anomaly): Markup | null {
+  const { title, meaning } = displayedKindOf(data, rule);
+  return renderSection(`Cause: ${title}`, [renderParagraph(meaning, 'meaning'), renderRawFacts(rule)], 'cause');
 }
 
 function renderKeyName(data: TrialData, { key }: Anomaly): Markup | null {
   if (key === null) return null;
   return html`<span class="of-key">${describeKeyGroup(data, key) ?? `${isElement(data, key) ? 'element' : 'key'} ${formatKeyName(key)}`}</span>`;
-}
-
-function explainAnomalyKind(data: TrialData, anomaly: Anomaly): string {
-  const stale = diagnoseAnomaly(data, anomaly).staleAnswer;
-  if (stale !== null) return explainStaleAnswer(stale);
-  return displayedKindOf(data, anomaly).meaning;
 }
 
 /** The numbered proof. Each step ends with the letters of the operations it uses. */
@@ -108,16 +101,19 @@ const CONFIRMATIONS: { readonly [method: string]: string } = {
 const describeConfirmation = ({ confirmedBy }: Anomaly): string | null =>
   confirmedBy && `Confirmed by ${CONFIRMATIONS[confirmedBy] ?? truncate(confirmedBy, 40)}.`;
 
-/** Groups by title all anomalies except the one at the top of the report. */
+/** Groups by title all anomalies except the one at the top of the report and its cause. */
 function groupOtherAnomalies(data: TrialData): (readonly [string, readonly Anomaly[]])[] {
-  const others = diagnose(data).anomalies.slice(data.trial.outcome === 'violation' ? 1 : 0);
+  const { anomalies, primary } = diagnose(data);
+  const cause = primary && diagnoseAnomaly(data, primary).cause;
+  const others = anomalies.filter((anomaly) => anomaly !== primary && anomaly !== cause);
   return [...Map.groupBy(others, (anomaly) => anomalyTitleOf(data, anomaly))];
 }
 
 function renderOtherAnomaliesLink(data: TrialData): Markup | null {
-  const others = diagnose(data).anomalies.length - 1;
+  const groups = groupOtherAnomalies(data);
+  const others = groups.flatMap(([, group]) => group).length;
   if (others === 0) return null;
-  const kinds = groupOtherAnomalies(data).map(([title, group]) => `${formatCount(group.length)} × ${title}`);
+  const kinds = groups.map(([title, group]) => `${formatCount(group.length)} × ${title}`);
   const link = html`<a href="#others">${others === 1 ? 'One other anomaly' : `${formatCount(others)} other anomalies`}</a>`;
   return renderParagraph(
     [link, ` in this ${isImportedHistory(data.trial) ? 'history' : 'trial'}: ${kinds.join(', ')}`],
@@ -141,14 +137,4 @@ export function renderOtherAnomalies(context: ReportContext): Markup | null {
       : null,
   ]);
   return renderFoldedSection('Other anomalies', groups, 'others');
-}
-
-/** Explains which guarantee was broken, and whether clients could have noticed. */
-export function explainStaleAnswer(stale: StaleAnswer): string {
-  const rule = 'A node may answer a read only after applying every entry that was committed when the read arrived.';
-  if (stale.correctAnswer === undefined)
-    return `${rule} The record does not show whether this answer was wrong; it is the same bug as a stale read.`;
-  if (!isWrongAnswer(stale)) return `${rule} This answer was right by luck; it is the same bug as a stale read.`;
-  if (findMissedAcknowledgedWrite(stale) !== null) return ANOMALY_KINDS['stale-read'].meaning;
-  return `${rule} No client had seen the newer value yet, so clients could not notice. A moment later they would have: it is the same bug as a stale read.`;
 }

@@ -162,21 +162,16 @@ function buildPageRecord(data: TrialData, series: ChartSeries): PageRecord {
     anomalies: diagnose(data)
       .anomalies.slice(0, ANOMALIES_MAX)
       .map((anomaly) => {
-        // An anomaly that the simulator found inside a node has no core (minimal violating subhistory). For a stale
-        // answer, highlight the read and the write that it missed instead.
-        const stale = diagnoseAnomaly(data, anomaly).staleAnswer;
-        const staleOperations = [stale?.change?.operation?.index, stale?.read?.index].filter(
-          (index) => index !== undefined,
-        );
+        const { offendingCall } = diagnoseAnomaly(data, anomaly);
         // In a cycle, no transaction is more to blame than the others.
         const graph = buildTransactionGraph(createReportContext(data), anomaly);
         const isCycle = graph !== null && graph.arrows.length === graph.boxes.length;
         return {
           title: anomalyTitleOf(data, anomaly),
           sentence: buildHeadedAnomaly(data, anomaly).body,
-          key: stale?.key ?? anomaly.key,
-          core: stale === null ? anomaly.core : staleOperations,
-          culprit: isCycle ? null : (stale?.read?.index ?? anomaly.culprit),
+          key: offendingCall?.key ?? anomaly.key,
+          core: offendingCall ? [offendingCall.index] : anomaly.core,
+          culprit: isCycle ? null : (offendingCall?.index ?? anomaly.culprit),
           at: anomaly.at,
         };
       }),

@@ -92,7 +92,9 @@ const omitPaths = (name: string, value: unknown): unknown => (name === 'path' ? 
 /** Shows where the report came from, and offers the history and the spec for download. */
 export function renderProvenanceSection(data: TrialData, downloads: Markup | null): Markup | null {
   const { trial } = data;
-  const recorded = Object.entries(trial.provenance).filter(([name, value]) => value !== null && name !== 'storeKey');
+  const recorded = Object.entries(trial.provenance).filter(
+    ([name, value]) => value !== null && name !== 'storeKey' && name !== 'huntArgs',
+  );
   const rows: (readonly [string, string | null])[] = [
     [isImportedHistory(trial) ? 'File' : 'Trial', trial.id],
     ['Started', trial.startedAt],

@@ -64,7 +64,7 @@ export interface TrialData extends TrialRecord {
   readonly marks: { readonly [name: string]: number };
   /** Commands that reproduce, shrink or recheck the trial. */
   readonly repeat: readonly SuggestedCommand[];
-  /** For a vacuous trial: a command that tests more. */
+  /** For a vacuous trial or a pass: a command that tests more. */
   readonly remedy?: SuggestedCommand;
   /** Describes the folder in which to run the commands; absent if unknown. */
   readonly repeatIn?: string;

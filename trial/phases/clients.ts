@@ -106,6 +106,7 @@ export class Clients {
   readonly #model: string | UserModel;
   readonly #keepsHistory: boolean;
   readonly #leaseHolders: LeaseHolders | null;
+  #startsCalls = true;
   #stopped = false;
   #acceptsLateWrites = true;
   #haveFinalReadsBegun = false;
@@ -170,7 +171,7 @@ export class Clients {
     timeoutNs: number,
     done: (answer: ClientAnswer) => void,
   ): void {
-    if (this.#stopped) return;
+    if (!this.#startsCalls) return;
     if (this.#leaseHolders?.wouldReenter(client.connection, invocation)) this.reconnect(client);
     const { system, recorder, workload } = this.#trial;
     const { clock } = system.world;
@@ -226,7 +227,7 @@ export class Clients {
     const { clock } = this.#trial.system.world;
     const { f, key, value } = invocation;
     return awaitCallback<{ readonly call: SideCall; readonly answer: ClientAnswer }>((done) => {
-      if (this.#stopped) return;
+      if (!this.#startsCalls) return;
       const invokedAt = Math.max(clock.now(), client.completedAt + 1);
       client.connection.invoke(this.#toRequest(invocation), this.faultFreeTimeoutNs(failures), (answer) => {
         if (this.#stopped) return;
@@ -299,8 +300,16 @@ export class Clients {
     });
   }
 
+  /** Starts no more operations, and calls `done` once those in flight have been answered or have timed out. */
+  drain(done: () => void): void {
+    this.#startsCalls = false;
+    this.#onIdle = done;
+    this.#notifyIfIdle();
+  }
+
   /** Starts no more operations. Those in flight keep an unknown outcome. */
   stop(): void {
+    this.#startsCalls = false;
     this.#stopped = true;
     this.#leaseHolders?.stop();
     this.history = [];

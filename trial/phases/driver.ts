@@ -161,6 +161,7 @@ export class Driver {
   /** The outage that ended the main phase, or was under way at its end. */
   #lastOutage: Outage | null = null;
   #phase: Phase = 'starting';
+  #isDraining = false;
 
   constructor(
     system: RunningSystem,
@@ -219,6 +220,15 @@ export class Driver {
     this.#result.abandoned = true;
     if (this.#phase === 'ordeal') this.stop();
     else if (this.#phase !== 'healing') this.abandon();
+  }
+
+  /** Ends the trial once the open calls have ended. Meanwhile no call begins, and the faults stay as they are. */
+  drain(): void {
+    if (this.#isDraining) return;
+    this.#isDraining = true;
+    this.#mainPhase.nemesis?.freeze();
+    this.#mainPhase.stop();
+    this.#trial.clients.drain(() => this.abandon());
   }
 
   /** Aborts the trial in any phase. Open operations keep an unknown outcome. */
@@ -526,7 +536,7 @@ export class Driver {
     runCoroutine(
       steps,
       () => this.#finish(),
-      () => this.#phase === 'done',
+      () => this.#isDraining || this.#phase === 'done',
     );
   }
 

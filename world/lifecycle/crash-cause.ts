@@ -13,6 +13,10 @@ interface CrashCause extends CrashDigests {
   readonly error: string;
   /** The innermost file and function of the store's own code, without a line. Empty if the output names none. */
   readonly frame: string;
+  /** For a headline: the exception, the failed assertion or the error with which the program gave up. */
+  readonly message?: string;
+  /** For a headline: `frame` with its line. */
+  readonly place?: string;
 }
 
 const LAST_LINES = 10;
@@ -40,6 +44,8 @@ const BUG_REPORT = {
 
 /** No program chooses to end by these, so its last output has nothing to do with the cause. */
 const FAULT_SIGNAL = /SIG(?!ABRT)[A-Z]+|^exit code 13[25679]$/;
+/** What libc calls the signals of faults. A store's handler or a shell prints that, and then ends in another way. */
+const FAULT_NAME = /\b(?:Segmentation fault|Bus error|Illegal instruction|Floating point exception)\b/;
 /** A last line with such a word says why the program gave up, even if it is not marked as an error. */
 const COMPLAINT =
   /\b(?:fail|cannot|can't|could ?n[o']t|unable|invalid|illegal|corrupt|damaged|broken|torn|truncated|malformed|bad\b|wrong|missing|mismatch|unexpected|unknown|inconsisten|overflow|assert|abort|refus|denied|giv\w+ up|no (?:such|space)|not\b|out of|too |what\(\))/i;
@@ -50,16 +56,19 @@ export function addCrashCause(
   output: readonly string[],
   toRealPath: PathTranslator = (path) => path,
 ): Reason {
-  return { ...reason, data: { ...findCrashCause(output, String(reason.data.name ?? ''), toRealPath), ...reason.data } };
+  const cause = findCrashCause(output, String(reason.data.name ?? ''), toRealPath);
+  const fault = output.flatMap((line) => FAULT_NAME.exec(line) ?? []).at(-1);
+  return { ...reason, data: { ...cause, ...(fault && { fault }), ...reason.data } };
 }
 
 /** `exit` is the exit code or signal, which counts only if the cause is not recognised. */
 function findCrashCause(output: readonly string[], exit: string, toRealPath: PathTranslator): CrashCause {
   const cause = findPrintedCause(output, exit, toRealPath);
   const reported = findBugReportCause(output);
+  const { error, frame } = cause;
   if (reported !== undefined && !reported.startsWith('crashed by signal'))
-    return { error: cause.error, frame: cause.frame, stackDigest: computeDigest(normalizeMessage(reported)) };
-  return FAULT_SIGNAL.test(exit) ? { error: cause.error, frame: cause.frame, exitDigest: computeDigest(exit) } : cause;
+    return { error, frame, message: reported, stackDigest: computeDigest(normalizeMessage(reported)) };
+  return FAULT_SIGNAL.test(exit) ? { error, frame, exitDigest: computeDigest(exit) } : cause;
 }
 
 function findPrintedCause(output: readonly string[], exit: string, toRealPath: PathTranslator): CrashCause {
@@ -74,7 +83,7 @@ function findPrintedCause(output: readonly string[], exit: string, toRealPath: P
     const { error = '', file, name = findPanickedFunction(lines, file) } = located;
     // gcc names only the function, and clang its whole signature.
     const functionName = /(\w+)\(/.exec(name ?? '')?.[1] ?? name;
-    const cause = { error, frame: formatFrame(file, name) };
+    const cause = { error, frame: formatFrame(file, name), message: error };
     const place = [maskValues(error), file, functionName];
     if (!isFailureHelper(functionName ?? '') || !BARE_CONDITION.test(error))
       return { ...cause, stackDigest: computeDigest(...place) };
@@ -94,7 +103,8 @@ function findPrintedCause(output: readonly string[], exit: string, toRealPath: P
     const error = joinParts([exit, errorLine, (errorLine === undefined ? last : notable).at(-1)]);
     const digest = computeDigest(exit, normalizeMessage(error));
     const saysWhy = errorLine !== undefined || COMPLAINT.test(last.at(-1) ?? '');
-    return { error, frame: '', ...(saysWhy ? { messageDigest: digest } : { exitDigest: digest }) };
+    const message = (errorLine ?? last.at(-1) ?? '').trim();
+    return { error, frame: '', ...(saysWhy ? { message, messageDigest: digest } : { exitDigest: digest }) };
   }
   const [frame] = trace.frames;
   const error = trace.error.replace(/^(?:Uncaught |Caused by: |Exception in thread ".*?" )/, '');
@@ -114,6 +124,8 @@ function findPrintedCause(output: readonly string[], exit: string, toRealPath: P
       : { stackDigest: computeDigest(stack, lastWords) }),
     error: joinParts([error, continuation, assertion, errorLine, notable.at(-1)]),
     frame: formatFrame(frame?.file, frame?.name),
+    message: [error, continuation?.trim()].filter(Boolean).join(' '),
+    ...(frame && { place: frame.text }),
   };
 }
 

@@ -247,11 +247,12 @@ export class SimulatedLifecycle implements IncarnationContext {
     const hosted = incarnation.hosted as HostedNode;
     switch (kind) {
       case EVENT.message: {
-        const { from, frame, sentAt } = subject as SimulatedMessage;
+        const { id, from, frame, sentAt } = subject as SimulatedMessage;
         if (sentAt < node.startedAt) state.markWorld('message-from-before-restart');
         if (state.now - sentAt > LATE_NS && frame.term < (node.lastStatus?.term ?? 0))
           state.markWorld('message-from-earlier-term');
         state.beginEvent(kind, node.index, digestOfFrame(frame) ^ from.index, frame.type, from.id);
+        state.handledMessage = id;
         state.watch?.onReceive?.(node, from, frame, sentAt);
         hosted.onFrame(from.id, frame);
         return;

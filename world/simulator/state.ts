@@ -52,6 +52,8 @@ export class SimulatorState<P extends NodeProtocol = NodeProtocol> {
   /** The node that ran last, and whether its code is running now. */
   lastNode: NodeId | null = null;
   isInNode = false;
+  /** The id of the message that the current event delivers. */
+  handledMessage: number | undefined;
   network: NetworkOptions;
   disk: DiskOptions;
   process: ProcessOptions;
@@ -110,8 +112,12 @@ export class SimulatorState<P extends NodeProtocol = NodeProtocol> {
   /** Reports a violation. Only the first one of each invariant is kept. */
   reportViolation(violation: InvariantViolation): void {
     if (this.violations.some((earlier) => earlier.invariant === violation.invariant)) return;
+    const { handledMessage } = this;
     this.violations.push(violation);
-    this.observer.invariantBroken?.(violation);
+    this.observer.invariantBroken?.({
+      ...violation,
+      facts: { ...violation.facts, ...(handledMessage !== undefined && { handledMessage }) },
+    });
   }
 
   mark(name: string): void {
@@ -126,6 +132,7 @@ export class SimulatorState<P extends NodeProtocol = NodeProtocol> {
   /** Counts and traces the heap event that is being handled. */
   beginEvent(kind: number, node: number, digest: number, text = '', from = ''): void {
     this.events++;
+    this.handledMessage = undefined;
     this.traceEvent(kind, node, digest, text, from);
   }
 

@@ -120,6 +120,9 @@ export const REGISTER_KINDS = {
     meaning:
       'Nothing was removed between these two reads, so one result must contain the other. Here each lacks part of the other.',
     roles: ['read', 'other'],
-    sentence: ({ read, other }) => `${read.answered()}, but ${other.answered()}: each lacks what the other has`,
+    sentence: ({ read, other }, { onlyInRead, onlyInOther }) =>
+      onlyInRead === undefined
+        ? `${read.answered()}, but ${other.answered()}: each lacks what the other has`
+        : `${read.call} found ${onlyInRead} but not ${onlyInOther}, and ${other.call} found ${onlyInOther} but not ${onlyInRead}`,
   }),
 };

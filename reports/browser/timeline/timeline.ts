@@ -9,7 +9,7 @@ import { chooseAxisScale, formatGap, formatTime, formatTimeRange } from '../../t
 import { createElement } from '../element.ts';
 import { chooseWindowScale, type TimelineModel, WINDOW_RESOLUTION } from '../model.ts';
 import { onSchemeChange, type Palette, readPalette } from '../palette.ts';
-import { findOperations } from '../search.ts';
+import { findOperations, isSearching } from '../search.ts';
 import { drawCaptions } from './draw-captions.ts';
 import { computeEmphasis, drawBars, type Emphasis, rasterizeLane } from './draw-clients.ts';
 import { drawDensity } from './draw-density.ts';
@@ -96,8 +96,8 @@ export class TimelineCanvas {
   }
 
   #computeEmphasis(): Emphasis {
-    const { search, key } = this.#view.state;
-    return computeEmphasis(this.#model, findOperations(this.#model, search), key);
+    const { state } = this.#view;
+    return computeEmphasis(this.#model, isSearching(state) ? findOperations(this.#model, state) : null, state.key);
   }
 
   #addListeners(): void {

@@ -87,7 +87,7 @@ function renderCoreMarkdown(data: TrialData): string {
     const proofSteps =
       core.operations.length > 0
         ? anomaly.argument
-        : listProofSteps(data, anomaly).map((text): Anomaly['argument'][number] => ({ text, operations: [] }));
+        : listProofSteps(anomaly).map((text): Anomaly['argument'][number] => ({ text, operations: [] }));
     proofSteps.forEach((step, i) => {
       const names = step.operations.map((index) => letters.get(index)).filter((name) => name !== undefined);
       lines.push(

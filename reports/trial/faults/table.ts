@@ -21,36 +21,42 @@ import { formatCount, pluralize, truncate } from '../../../runtime/text.ts';
 import { type Content, html } from '../../escape.ts';
 import { renderParagraph, renderTable } from '../../parts.ts';
 import { formatDuration, formatTime } from '../../times.ts';
+import { createSilenceMeasure } from '../page-data/availability.ts';
 import type { ChartSeries } from '../page-data/series.ts';
 import { describeNodeLosses, describeSparedFiles } from '../sentence/power-loss.ts';
 import { isImportedHistory, type TrialData } from '../trial-data.ts';
 import { describeCrashPoint } from './crash-points.ts';
 import { faultNameOf } from './describe.ts';
+import { faultIndexOf } from './effective.ts';
 
 const ROWS_MAX = 200;
 const EVIDENCE_FIELDS_MAX = 6;
 
 const NOTE =
-  '“Longest silence” is the longest time without an ok answer during the fault. “Recovered after” is measured from when the fault was healed. ' +
+  '“Longest silence” is the longest time without an answer during the fault. “Recovered after” is measured from when the fault was healed. ' +
   'The system counts as recovered once ok answers reach half their usual rate for half a second.';
 
 export function renderFaultTable(data: TrialData, series: ChartSeries): Content {
   const { periods } = diagnose(data);
   if (periods.length === 0) return isImportedHistory(data.trial) ? null : renderParagraph('No faults were recorded.');
   const recoveries = new Map(series.recoveries.map((recovery) => [recovery.fault, recovery]));
-  const lastOfFault = new Map(periods.map((period) => [period.index, period]));
-  const rows = periods.slice(0, ROWS_MAX).map((period) => {
-    const { index, startedAt, endedAt } = period;
-    const description = faultNameOf(period);
-    const recovery = lastOfFault.get(index) === period ? recoveries.get(index) : undefined;
-    const afterNs = recovery?.recoveredAfterNs;
+  const measureSilence = createSilenceMeasure(data.operations);
+  const faults = [...Map.groupBy(periods, (period) => faultIndexOf(period) ?? period).values()];
+  const rows = faults.slice(0, ROWS_MAX).map((parts) => {
+    const first = parts[0] as FaultPeriod;
+    const { startedAt } = first;
+    const index = faultIndexOf(first);
+    const endedAt = Math.max(...parts.map((part) => part.endedAt ?? Infinity));
+    const afterNs = recoveries.get(index ?? -1)?.recoveredAfterNs;
+    const listParts = (describe: (part: FaultPeriod) => string): string =>
+      [...new Set(parts.map(describe))].filter(Boolean).join('; ');
     return [
-      html`<a href="#fault=${index}">${description}</a>`,
+      html`<a href="#fault=${first.index}">${listParts(faultNameOf)}</a>`,
       formatTime(startedAt),
-      endedAt === null ? 'to the end' : formatDuration(endedAt - startedAt),
-      period.tookEffect ? '✓ yes' : showsNoEffect(period) ? '✗ no effect seen' : 'still active',
-      describeEffect(period, data) || '–',
-      recovery === undefined ? '–' : formatDuration(recovery.silenceNs),
+      endedAt === Infinity ? 'to the end' : formatDuration(endedAt - startedAt),
+      index === undefined ? '–' : describeOutcome(parts),
+      listParts((part) => describeEffect(part, data)) || '–',
+      formatDuration(measureSilence(startedAt, Math.min(endedAt, data.trial.durationNs))),
       afterNs === undefined ? '–' : formatRecoveryTime(afterNs),
     ];
   });
@@ -71,9 +77,14 @@ export function renderFaultTable(data: TrialData, series: ChartSeries): Content 
       ],
       rows,
     ),
-    periods.length > ROWS_MAX ? renderParagraph(`showing ${ROWS_MAX} of ${formatCount(periods.length)} faults`) : null,
+    faults.length > ROWS_MAX ? renderParagraph(`showing ${ROWS_MAX} of ${formatCount(faults.length)} faults`) : null,
     renderParagraph(NOTE, 'note'),
   ];
+}
+
+function describeOutcome(parts: readonly FaultPeriod[]): string {
+  if (parts.some(({ tookEffect }) => tookEffect)) return '✓ yes';
+  return parts.every(showsNoEffect) ? '✗ no effect seen' : 'still active';
 }
 
 function formatRecoveryTime(afterNs: number | null): string {

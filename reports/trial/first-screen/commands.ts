@@ -1,6 +1,6 @@
 /**
  * Renders the commands that a report suggests, such as reproducing or shrinking the trial. The first is shown, and the
- * others are collapsed. A `remedy` comes first: it is the command that makes a vacuous trial test something.
+ * others are collapsed. A `remedy` comes first: it is the command that tests more.
  */
 
 import { html, type Markup } from '../../escape.ts';

@@ -14,6 +14,7 @@ import { renderFoldedSection, renderList, renderParagraph, renderSection, render
 import { formatDuration } from '../../times.ts';
 import { formatKeyName } from '../../wording.ts';
 import { describeCoverage, listCoverageGaps } from '../coverage.ts';
+import { listEffectiveFaults } from '../faults/effective.ts';
 import { describeKeyGroup } from '../sentence/context.ts';
 import { isImportedHistory, type TrialData } from '../trial-data.ts';
 import { renderBrokenTrial } from './broken.ts';
@@ -66,7 +67,7 @@ function describeWhatHolds({ verdict: { model, isolation, statistics } }: TrialD
 function renderPass(data: TrialData): Content {
   const { statistics, coverage, model } = data.verdict;
   const { overlappingPairs, concurrencyMax, info, operations } = statistics;
-  const effective = data.faults.filter(({ tookEffect }) => tookEffect);
+  const effective = listEffectiveFaults(data);
   const kinds = [...new Set(effective.map((fault) => fault.kind))].sort();
   const concurrencyNote = concurrencyMax === 0 ? '' : `, up to ${pluralize(concurrencyMax, 'operation')} at once`;
   const unanswered = `${pluralize(info, 'operation')} (${formatPercent(info, operations)}) got no answer`;

@@ -43,10 +43,7 @@ export function renderProofPictures(context: SentenceContext): Markup {
     // A graph has no time axis on which to show faults.
     graph === null || story.bands.length > 0 ? renderLanesFigure(context, story) : null,
     html`<div id="proof-details"></div>`,
-    renderFigure(
-      renderRaftLogs(anomaly),
-      'Each entry of a log shows its term, and is filled if the node had committed it.',
-    ),
+    renderRaftLogs(context.cause ?? anomaly),
     renderLossHistogram(data, anomaly),
   ];
   return html`${figures}`;

@@ -1,7 +1,6 @@
 /** Turns the operations of a proof into labelled bars, each with a note on its part in the anomaly. */
 
 import { diagnoseAnomaly } from '../../../diagnosis/diagnose.ts';
-import { findOperation } from '../../../diagnosis/record.ts';
 import { isReadOnlyOperation, isSetWrite } from '../../../history/declarations/questions.ts';
 import type { Operation } from '../../../history/operation.ts';
 import type { Mark } from '../../static-timeline/timeline.ts';
@@ -16,14 +15,9 @@ export interface LaneMark extends Mark {
 const LABEL_CHARACTERS_MAX = 48;
 
 export function listOperationMarks(context: SentenceContext): LaneMark[] {
-  const { data, anomaly } = context;
-  // The simulator sees a stale answer inside the node, and ends the trial before the client has it.
-  const stale = diagnoseAnomaly(data, anomaly).staleAnswer;
-  const named = [stale?.change?.operation, stale?.read ?? findOperation(data, anomaly.facts.operation)];
+  const { data, anomaly, offendingCall } = context;
   const hasCore = anomaly.core.length > 0;
-  const operations = hasCore
-    ? selectShownCore(data, anomaly).operations
-    : named.filter((operation) => operation != null);
+  const operations = offendingCall ? [offendingCall] : selectShownCore(data, anomaly).operations;
   return operations.map((operation, position): LaneMark => {
     const { index, node, process, invokedAt: from, completedAt, outcome } = operation;
     const isAnonymous = data.notation?.anonymous === true;
@@ -32,8 +26,7 @@ export function listOperationMarks(context: SentenceContext): LaneMark[] {
       ? (data.placeOf?.(index) ?? `call ${letterOf(position)}`)
       : formatClient(operation, data.notation);
     const description = findDescription(anomaly, operation);
-    const isStale = operation === stale?.read;
-    const part = isStale ? 'from an old state' : describePart(context, operation);
+    const part = offendingCall ? 'broke the rule' : describePart(context, operation);
     return {
       operation,
       from,
@@ -45,7 +38,7 @@ export function listOperationMarks(context: SentenceContext): LaneMark[] {
           ? formatCoreLabel(operation, operations)
           : truncateMiddle(description, LABEL_CHARACTERS_MAX),
       note: [node !== null && !isAnonymous && client, part].filter(Boolean).join(', '),
-      isWrong: isStale || isCulprit(anomaly, index),
+      isWrong: offendingCall !== undefined || isCulprit(anomaly, index),
     };
   });
 }
@@ -59,6 +52,9 @@ function describePart(context: SentenceContext, { index, f, outcome }: Operation
   const missed = fate === 'not-spread' ? witnesses?.contradicted : loss?.write;
   if (index === witnesses?.impossible.index && missed && isSetWrite(missed))
     return `lacks ${formatValue(missed.value)}`;
+  const { read, other, onlyInRead, onlyInOther } = anomaly.facts;
+  if (onlyInRead !== undefined && index === read) return `has ${onlyInRead}, lacks ${onlyInOther}`;
+  if (onlyInRead !== undefined && index === other) return `has ${onlyInOther}, lacks ${onlyInRead}`;
   if (isCulprit(anomaly, index)) return 'impossible answer';
   if (anomaly.shape === 'lease-held-twice') return 'holds the lease';
   return index === witnesses?.contradicted?.index && !isReadOnlyOperation({ f }) ? 'acknowledged' : '';

@@ -31,8 +31,8 @@ const LEAD_IN_NS = 1e9;
 export function buildStory(context: SentenceContext): Required<StaticTimeline> {
   const { data, anomaly, spans } = context;
   const operationMarks = listOperationMarks(context);
-  const hasProof = anomaly.core.length > 0 || operationMarks.some(({ isWrong }) => isWrong);
-  const marks = hasProof ? operationMarks : [...operationMarks, ...listFindingMarks(data, anomaly)];
+  const hasProof = anomaly.core.length > 0 || operationMarks.length > 0;
+  const marks = hasProof ? operationMarks : listFindingMarks(data, anomaly);
   const markTimes = marks
     .toSorted((a, b) => Number(b.isWrong) - Number(a.isWrong))
     .flatMap(({ from, to }) => [to ?? from, from]);

@@ -19,7 +19,10 @@ const TRACE_LINES_MAX = 40;
 export function renderLogSection(data: TrialData, embeddedCount: number): Markup | null {
   const { logs, nodeEvents, logCommand } = data;
   const hint = renderParagraph(describeSilentNodes(nodeEvents, new Set(logs.map(({ node }) => node))), 'note');
-  if (logs.length === 0) return renderFoldedSection('Log', hint, 'log');
+  if (logs.length === 0)
+    return nodeEvents.length === 0
+      ? null
+      : renderFoldedSection('Log', hint ?? renderParagraph('No node logged anything.', 'note'), 'log');
   const exceptions = findLoggedExceptions(data);
   const others = exceptions.length - EXCEPTIONS_MAX;
   const body = [

@@ -50,7 +50,7 @@ export interface AnomalyTopic {
 
 export function buildAnomalyTopic(data: TrialData, anomaly: Anomaly): AnomalyTopic {
   const { operations } = selectShownCore(data, anomaly);
-  const key = diagnoseAnomaly(data, anomaly).staleAnswer?.key ?? anomaly.key;
+  const key = diagnoseAnomaly(data, anomaly).offendingCall?.key ?? anomaly.key;
   const keys = [...new Set([...(key?.split(', ') ?? []), ...operations.flatMap(listNamedKeys)])];
   const values = operations
     .flatMap(({ value, result }) => [...collectScalars(value), ...(typeof result === 'object' ? [] : [result])])

@@ -115,12 +115,16 @@ function findLogEndAsCandidate({
   return typeof previousTerm === 'number' && previousTerm < term ? { index: lastIndex - 1, term: previousTerm } : null;
 }
 
-/** What the named nodes were handling when the rule broke, or else what they sent at that instant. */
+/** What a named node was handling when the rule broke. Without that or a client's request, what it sent just then. */
 function findMessagesAtViolation({ messages }: TrialData, { at, facts }: Anomaly): NotedMessage[] {
   const isNamed = (node: string): boolean => facts.nodes?.includes(node) ?? false;
-  const handled = messages.findLast(({ to, arrivedAt }) => arrivedAt === at && isNamed(to));
-  if (handled !== undefined)
+  // A duplicate has the same id.
+  const handled = messages.findLast(
+    ({ id, arrivedAt }) => id === facts.handledMessage && (arrivedAt ?? Infinity) <= at,
+  );
+  if (handled !== undefined && isNamed(handled.to))
     return [{ message: handled, note: `the rule breaks as ${handled.to} handles this message` }];
+  if (facts.request !== undefined) return [];
   const sent = messages.filter(({ from, sentAt }) => sentAt === at && isNamed(from)).slice(0, SENT_MAX);
   return sent.map((message) => ({ message, note: `the rule breaks as ${message.from} sends this message` }));
 }

@@ -1,9 +1,7 @@
-/**
- * Computes the data for a report's availability chart: the share of operations that the system answered in each time
- * bin.
- */
+/** Measures how well the system answered: the share of answers in each time bin, and the longest time without any. */
 
 import { isObservedMismatch } from '../../../checker/models/mismatch.ts';
+import { countLeading } from '../../../history/lists.ts';
 import { endTimeOf, type Operation } from '../../../history/operation.ts';
 
 const BINS_MAX = 240;
@@ -15,7 +13,25 @@ export interface Availability {
   readonly percent: readonly (number | null)[];
 }
 
-/** A compare-and-set that failed on a different value counts as answered. `p95Ns` is the 95th percentile of latency. */
+/** A compare-and-set that failed on a different value was answered too. */
+export const isAnswered = (operation: Operation): boolean =>
+  operation.outcome === 'ok' || isObservedMismatch(operation);
+
+/** Returns a function that finds the longest time without an answer between two times. */
+export function createSilenceMeasure(operations: readonly Operation[]): (from: number, to: number) => number {
+  const times = operations
+    .filter(isAnswered)
+    .map(endTimeOf)
+    .sort((a, b) => a - b);
+  const countBefore = (at: number): number => countLeading(times, (time) => time < at);
+  return (from, to) =>
+    [...times.slice(countBefore(from), countBefore(to)), to].reduce(
+      (longest, at, position, all) => Math.max(longest, at - (all[position - 1] ?? from)),
+      0,
+    );
+}
+
+/** `p95Ns` is the 95th percentile of latency. */
 export function computeAvailability(operations: readonly Operation[], endNs: number, p95Ns: number): Availability {
   // In a bin that is shorter than a slow but ordinary answer, waiting for that answer would look like an outage.
   const binNs = Math.ceil(Math.max((endNs + 1) / BINS_MAX, Math.min(2 * p95Ns, endNs / BINS_MIN)));
@@ -25,7 +41,7 @@ export function computeAvailability(operations: readonly Operation[], endNs: num
     const bin = bins[binOf(endTimeOf(operation))];
     if (bin === undefined) continue;
     bin.ended++;
-    if (operation.outcome === 'ok' || isObservedMismatch(operation)) bin.answered++;
+    if (isAnswered(operation)) bin.answered++;
     const first = binOf(operation.invokedAt);
     const last = operation.completedAt === null ? bins.length : binOf(operation.completedAt);
     // An operation that only crosses into the next bin has not waited long.

@@ -3,7 +3,6 @@
  * fault. They count every recorded operation, even those that the page leaves out.
  */
 
-import { countLeading } from '../../../history/lists.ts';
 import { endTimeOf, type Operation } from '../../../history/operation.ts';
 import type { FaultRecord, NodeEvent } from '../../../history/trial-records.ts';
 import { type Availability, computeAvailability } from './availability.ts';
@@ -25,8 +24,6 @@ export type Point = readonly [timeMs: number, value: number];
 export interface FaultRecovery {
   /** Index of the fault. */
   readonly fault: number;
-  /** Longest time without any ok answer while the fault lasted. */
-  readonly silenceNs: number;
   /** How long after the fault ended ok answers returned to half their usual rate. Null if they never did. */
   readonly recoveredAfterNs: number | null;
 }
@@ -195,15 +192,13 @@ function measureRecoveries(
   endNs: number,
 ): FaultRecovery[] {
   const bins = new Array<number>(Math.ceil((endNs + 1) / RECOVERY_BIN_NS)).fill(0);
-  const oks: number[] = [];
+  let lastBin = 0;
   for (const operation of operations) {
     if (operation.outcome !== 'ok' || operation.completedAt === null) continue;
     const bin = Math.floor(operation.completedAt / RECOVERY_BIN_NS);
     bins[bin] = (bins[bin] ?? 0) + 1;
-    oks.push(operation.completedAt);
+    lastBin = Math.max(lastBin, bin);
   }
-  oks.sort((a, b) => a - b);
-  const lastBin = Math.floor((oks.at(-1) ?? 0) / RECOVERY_BIN_NS);
   const faultFreeCounts = bins
     .filter((_, i) => i < lastBin && !faults.some((fault) => overlapsBin(fault, i)))
     .sort((a, b) => a - b);
@@ -211,17 +206,7 @@ function measureRecoveries(
   if (usualCount === 0) return [];
   return faults.map((fault) => {
     const end = fault.endedAt ?? endNs;
-    let silenceNs = 0;
-    let before = fault.startedAt;
-    for (const at of oks.slice(
-      countLeading(oks, (time) => time < fault.startedAt),
-      countLeading(oks, (time) => time < end),
-    )) {
-      silenceNs = Math.max(silenceNs, at - before);
-      before = at;
-    }
-    silenceNs = Math.max(silenceNs, end - before);
-    return { fault: fault.index, silenceNs, recoveredAfterNs: measureRecoveryNs(bins, usualCount, end, lastBin) };
+    return { fault: fault.index, recoveredAfterNs: measureRecoveryNs(bins, usualCount, end, lastBin) };
   });
 }
 

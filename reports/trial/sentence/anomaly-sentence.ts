@@ -6,7 +6,12 @@
  */
 
 import { describeRecoveryWait } from '../../../checker/absence.ts';
-import { describeExample, describeLostAppend, isCauseUnseen } from '../../../checker/explain/describe-isolation.ts';
+import {
+  describeExample,
+  describeFirstEdge,
+  describeLostAppend,
+  isCauseUnseen,
+} from '../../../checker/explain/describe-isolation.ts';
 import { excerptDifferences } from '../../../checker/explain/differences.ts';
 import type { AnomalyKind, OperationPhrases } from '../../../checker/explain/kinds/kind.ts';
 import { SYSTEM_KINDS } from '../../../checker/explain/kinds/system.ts';
@@ -16,10 +21,9 @@ import { isObservedMismatch } from '../../../checker/models/mismatch.ts';
 import type { Anomaly } from '../../../checker/verdict.ts';
 import { diagnose, diagnoseAnomaly } from '../../../diagnosis/diagnose.ts';
 import { findInAnomaly, findOperation } from '../../../diagnosis/record.ts';
-import { findMissedAcknowledgedWrite, isWrongAnswer, type StaleAnswer } from '../../../diagnosis/stale-answer.ts';
 import { isPlainRead } from '../../../history/declarations/questions.ts';
 import { endTimeOf, type Operation } from '../../../history/operation.ts';
-import { formatCount, joinWithAnd, pluralize, truncate } from '../../../runtime/text.ts';
+import { joinWithAnd, pluralize, truncate } from '../../../runtime/text.ts';
 import { formatDuration, formatGap, formatTime, formatTimeRange, type TimeScale } from '../../times.ts';
 import {
   describeKey,
@@ -37,6 +41,7 @@ import type { TrialData } from '../trial-data.ts';
 import { describeBlame } from './blame.ts';
 import { describeNearestFaults } from './circumstances.ts';
 import { createSentenceContext, describeKeyGroup, isElement, type SentenceContext } from './context.ts';
+import { describeExit, quoteExit } from './crash.ts';
 import { buildPhrases, type Detail, formatWholeAnswer } from './phrases.ts';
 import { chooseAnomalyScale } from './precision.ts';
 import { describePremises, describeValueFlipFlop, premisesOf, premisesOfLoss } from './premises.ts';
@@ -81,8 +86,6 @@ export function anomalyTitleOf(data: TrialData, anomaly: Anomaly): string {
   // A shrunk trial or a rerun keeps the name under which its failure was found.
   const { anomalyName } = data.trial.provenance;
   if (typeof anomalyName === 'string' && anomaly === diagnose(data).primary) return truncate(anomalyName, 120);
-  const stale = diagnoseAnomaly(data, anomaly).staleAnswer;
-  if (stale !== null && isWrongAnswer(stale)) return 'Stale read';
   return displayedKindOf(data, anomaly).title;
 }
 
@@ -101,6 +104,7 @@ export function describeAnomaly(data: TrialData, anomaly: Anomaly, detail: Detai
   const scale = chooseAnomalyScale(data, anomaly);
   const { lead: claim, proof: lead = claim } = buildStatement(context, scale, detail);
   const notes = [
+    quoteExit(data, anomaly),
     describeInitialValues(anomaly),
     ...describeSpread(context),
     describeRecoveryWait(anomaly) ?? '',
@@ -119,6 +123,10 @@ export function describeAnomaly(data: TrialData, anomaly: Anomaly, detail: Detai
   const story = `${describeLoss(missing, anomaly)}${formatCoreLocations(context)}${premises}.`;
   return { lead: loss === null ? story : `${story} ${describeLossCount(loss)}`, details };
 }
+
+/** One sentence, or none if no broken rule is known to have caused the anomaly. */
+export const describeCause = ({ cause }: SentenceContext): string[] =>
+  cause === undefined ? [] : [`Cause: ${truncate(kindOf(cause).sentence({}, cause.facts), 300)}.`];
 
 /** Says where an element that did not spread still is, and whether others fared worse. */
 function describeSpread({ fate, heldBy, losses: { lost } }: SentenceContext): string[] {
@@ -157,21 +165,21 @@ interface Statement {
 }
 
 /**
- * Uses the first wording that applies: a stale answer seen by the simulator, an isolation anomaly, an anomaly inside
- * the nodes, the kind's template, a judge's own summary, and finally "no order explains these operations".
+ * Uses the first wording that applies: an isolation anomaly, an anomaly inside the nodes, the kind's template, a
+ * judge's own summary, and finally "no order explains these operations".
  */
 export function buildStatement(context: SentenceContext, scale: TimeScale, detail: Detail): Statement {
-  const { anomaly, data, staleAnswer: stale } = context;
+  const { anomaly, data, offendingCall } = context;
   const { roles, sentence, headline = sentence } = kindOf(anomaly);
-  if (stale !== null) {
-    const lead = describeStaleAnswer(context, stale, scale, detail);
-    return { lead, proof: lead + describeLuck(stale) };
-  }
   const transactionText = describeIsolationAnomaly(context, (ns) => formatGap(ns, scale), detail);
   if (transactionText !== null) {
     return { lead: `${nameProcessesAsClients(transactionText, data.notation)}${formatCoreLocations(context)}` };
   }
-  if (roles.length === 0 && anomaly.shape in SYSTEM_KINDS) return { lead: describeSystemAnomaly(context, detail) };
+  if (roles.length === 0 && anomaly.shape in SYSTEM_KINDS) {
+    const call = offendingCall && buildPhrases(context, scale, offendingCall, detail);
+    const answer = call && (isPlainRead(offendingCall) && offendingCall.outcome === 'ok' ? call.answered() : call.call);
+    return { lead: describeSystemAnomaly(context, detail) + (answer ? `: ${answer}` : '') };
+  }
   const operations = roles.map((role) => [role, findInAnomaly(data, anomaly, anomaly.facts[role])] as const);
   const phrases: { [role: string]: OperationPhrases } = {};
   for (const [role, operation] of operations)
@@ -196,7 +204,7 @@ export function buildStatement(context: SentenceContext, scale: TimeScale, detai
 
 /** Describes a crash, a stall or a broken invariant. These have a time but no operations. */
 function describeSystemAnomaly({ anomaly, data, blame }: SentenceContext, detail: Detail): string {
-  const lead = truncate(kindOf(anomaly).sentence({}, anomaly.facts), 300);
+  const lead = describeExit(anomaly, data.io) ?? truncate(kindOf(anomaly).sentence({}, anomaly.facts), 300);
   const { healedAt, waitedNs, withinNs, sinceNs = anomaly.at } = anomaly.facts;
   if (healedAt !== undefined && waitedNs !== undefined) {
     const phase = (blame?.needs ?? data.faults).length > 0 ? 'the faults' : 'the workload';
@@ -209,11 +217,11 @@ function describeSystemAnomaly({ anomaly, data, blame }: SentenceContext, detail
 }
 
 const LOCATIONS_MAX = 6;
-/** A headline replaces a longer description of a cycle with a summary, since the picture has the details. */
-const CYCLE_CHARACTERS_MAX = 200;
 
-/** The locations of the core's operations in the imported file: " (line 3, line 5)". */
-export function formatCoreLocations({ anomaly: { core }, data }: SentenceContext): string {
+/** The locations of the core's operations in the imported file: " (line 3, line 5)". Those of a cycle are in its order. */
+export function formatCoreLocations({ anomaly, data }: SentenceContext): string {
+  const cycle = data.verdict.isolation?.anomalies[anomaly.facts.example ?? -1]?.circle ?? [];
+  const core = [...new Set([...cycle.map(({ from }) => from), ...anomaly.core])];
   const locations = new Set(core.slice(0, LOCATIONS_MAX).flatMap((index) => data.placeOf?.(index) ?? []));
   return locations.size === 0 ? '' : ` (${[...locations].join(', ')}${core.length > LOCATIONS_MAX ? ', …' : ''})`;
 }
@@ -228,40 +236,13 @@ function describeIsolationAnomaly(
   // `facts.example` is an index into the isolation checker's anomalies, and `circle` is the dependency cycle.
   const isolationAnomaly = data.verdict.isolation?.anomalies[anomaly.facts.example ?? -1];
   if (isolationAnomaly !== undefined && isolationAnomaly.name !== 'no-order') {
-    const sentence = describeExample(isolationAnomaly, operationAt, formatInterval);
-    const { length } = isolationAnomaly.circle;
-    const isShort = length <= 2 || anomaly.shape === 'long-fork' || isCauseUnseen(isolationAnomaly.circle);
-    const isTooLong = sentence.length > CYCLE_CHARACTERS_MAX || !isShort;
-    if (detail === 'full' || length === 0 || !isTooLong) return sentence;
-    const order = length === 2 ? 'the other' : 'the next, and the last before the first';
-    return `each of ${spellNumber(length)} transactions must have run before ${order}`;
+    const { circle: cycle } = isolationAnomaly;
+    const isShort = cycle.length <= 2 || anomaly.shape === 'long-fork' || isCauseUnseen(cycle);
+    if (detail === 'full' || isShort) return describeExample(isolationAnomaly, operationAt, formatInterval);
+    // The picture has the other edges.
+    return `${describeFirstEdge(isolationAnomaly, operationAt)}, in a cycle of ${spellNumber(cycle.length)} transactions that must each have run before the next`;
   }
   return anomaly.facts.missing === undefined ? null : describeLostAppend(anomaly.facts, operationAt, formatInterval);
-}
-
-/** Describes a read that a node answered from stale state, as observed by the simulator. */
-function describeStaleAnswer(context: SentenceContext, stale: StaleAnswer, scale: TimeScale, detail: Detail): string {
-  const { read, node, key, answer, unappliedCount, change } = stale;
-  const phrasesFor = (operation: Operation) => buildPhrases(context, scale, operation, detail);
-  const phrases = read === null ? null : phrasesFor(read);
-  const answerText =
-    phrases?.answered() ?? `a read of ${describeKey(key)} (via ${node}) returned ${formatValue(answer)}`;
-  if (!isWrongAnswer(stale)) {
-    const entries =
-      unappliedCount === 1 ? 'the newest log entry' : `the newest ${formatCount(unappliedCount)} log entries`;
-    return `${answerText}, while ${node} lacked ${entries}`;
-  }
-  const write = findMissedAcknowledgedWrite(stale);
-  if (write !== null && phrases !== null)
-    return `${answerText}, although ${phrasesFor(write).name} ${phrasesFor(write).acknowledgedBefore(phrases)}`;
-  const missedChange = change?.operation == null ? 'a newer value' : phrasesFor(change.operation).name;
-  return `${answerText}, although ${missedChange} had been committed before ${node} was asked`;
-}
-
-function describeLuck(stale: StaleAnswer): string {
-  if (isWrongAnswer(stale) || stale.correctAnswer === undefined) return '';
-  const subject = stale.unappliedCount === 1 ? 'that entry does' : 'they do';
-  return `. The answer was right by luck, because ${subject} not touch ${describeKey(stale.key)}`;
 }
 
 const STATES_MAX = 3;

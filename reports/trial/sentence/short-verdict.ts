@@ -11,10 +11,9 @@ import { describeRelatedExceptions } from '../log/exceptions.ts';
 import { describeLoss } from '../loss/describe.ts';
 import { formatNodeName } from '../nodes/describe.ts';
 import type { TrialData } from '../trial-data.ts';
-import { anomalyTitleOf, buildStatement, formatCoreLocations } from './anomaly-sentence.ts';
+import { anomalyTitleOf, buildStatement, describeCause, formatCoreLocations } from './anomaly-sentence.ts';
 import { describeBlame } from './blame.ts';
 import { createSentenceContext, type SentenceContext } from './context.ts';
-import { describeCrashPlace } from './crash-place.ts';
 import { chooseAnomalyScale } from './precision.ts';
 import { buildHeadedVerdict } from './verdict.ts';
 
@@ -39,7 +38,7 @@ export function summarizeAnomaly(
 ): ShortVerdict & { readonly title: string } {
   const context = createSentenceContext(data, anomaly);
   const exception = describeRelatedExceptions(data, anomaly).slice(0, 1);
-  const sentences = [describeWhatHappened(context), ...describeCrashPlace(data, anomaly), ...exception];
+  const sentences = [describeWhatHappened(context), ...describeCause(context), ...exception];
   if (!omitsBlame || context.blame === undefined) sentences.push(...describeBlame(context));
   return { title: anomalyTitleOf(data, anomaly), sentence: sentences.join(' ') };
 }

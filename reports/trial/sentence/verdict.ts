@@ -11,13 +11,13 @@ import { formatCount, joinWithAnd, pluralize, truncate } from '../../../runtime/
 import { formatTime } from '../../times.ts';
 import { capitalize, formatKeyName, nameProcessesAsClients } from '../../wording.ts';
 import { describeAnomalyCrashPoint } from '../faults/crash-points.ts';
+import { listEffectiveFaults } from '../faults/effective.ts';
 import { describeException, describeRelatedExceptions, findUncaughtException } from '../log/exceptions.ts';
 import { describeLossCount } from '../loss/describe.ts';
 import type { TrialData } from '../trial-data.ts';
-import { anomalyTitleOf, describeAnomaly, type VerdictText } from './anomaly-sentence.ts';
+import { anomalyTitleOf, describeAnomaly, describeCause, type VerdictText } from './anomaly-sentence.ts';
 import { describeCrashes } from './circumstances.ts';
 import { createSentenceContext, describeKeyGroup } from './context.ts';
-import { describeCrashPlace } from './crash-place.ts';
 import { CONSISTENCY_NAMES } from './levels.ts';
 import { describeRefusedCalls } from './refused-calls.ts';
 import { describeShapes } from './shapes.ts';
@@ -134,13 +134,12 @@ function describeMissedSites(data: TrialData): string {
   return `this rerun missed the failure's crash site "${truncate(first, 120)}"${more}, so it alone does not show a fix; `;
 }
 
-function describePass({ verdict, faults }: TrialData): string {
+function describePass(data: TrialData): string {
+  const { verdict, faults } = data;
   const { operations, keys } = verdict.statistics;
   const keysPhrase = keys > 1 ? ` on ${formatCount(keys)} keys` : '';
   const faultsPhrase =
-    faults.length === 0
-      ? ''
-      : `, with ${pluralize(faults.filter(({ tookEffect }) => tookEffect).length, 'fault')} that took effect`;
+    faults.length === 0 ? '' : `, with ${pluralize(listEffectiveFaults(data).length, 'fault')} that took effect`;
   if (verdict.isolation !== undefined)
     return `none of ${pluralize(operations, 'transaction')} saw anything that ${verdict.isolation.expected.map(formatLevel).join(' or ')} forbids${faultsPhrase}.`;
   const { promises: registerConsistency, judging: settings } = verdict;
@@ -201,7 +200,8 @@ export const buildAnomalySentence = (data: TrialData, anomaly: Anomaly): string 
 /** Describes an anomaly with its times and nodes. The first anomaly's sentence also serves as the trial's verdict. */
 export function buildHeadedAnomaly(data: TrialData, anomaly: Anomaly): HeadedSentence {
   const { lead, details } = describeAnomaly(data, anomaly, 'full');
-  return addHeading(anomalyTitleOf(data, anomaly), [lead, ...details].join(' '));
+  const cause = describeCause(createSentenceContext(data, anomaly));
+  return addHeading(anomalyTitleOf(data, anomaly), [lead, ...cause, ...details].join(' '));
 }
 
 /** The short form for the top of a report, where a picture has the times and roles. */
@@ -227,7 +227,7 @@ function describeFurtherEvidence(data: TrialData, first: Anomaly): string[] {
   const mayHaveUnmentionedLoss = first.violation === 'linearizability' && context.loss === null;
   const lost = mayHaveUnmentionedLoss ? [...context.losses.lost].filter(isRegisterWrite) : [];
   const [write] = lost;
-  const clues = [...describeCrashPlace(data, first), ...describeCrashes(context), ...describeClues(data.verdict)];
+  const clues = [...describeCrashes(context), ...describeClues(data.verdict)];
   if (data.faults.some((fault) => fault.facts.struckAt !== undefined))
     clues.unshift(...describeAnomalyCrashPoint(data, first));
   clues.push(...describeRelatedExceptions(data, first));

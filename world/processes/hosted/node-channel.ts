@@ -87,7 +87,7 @@ export class NodeChannel {
         const cause = halt?.reason ?? findExitCauseLine(end.output);
         const reason = because(expected ? 'node-halted' : 'node-exited', { node: id, name: describeExit(end), cause });
         // A node that halts states its error, so its output does not count.
-        const data = { ...reason.data, ...(halt && { error: halt.reason, frame: '' }) };
+        const data = { ...reason.data, ...(halt && { error: halt.reason, frame: '', message: halt.reason }) };
         return { reason: { ...reason, data }, expected, halt };
       },
     };
