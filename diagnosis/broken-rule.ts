@@ -11,13 +11,11 @@ export function findBrokenRule({ verdict: { anomalies } }: TrialRecord): Anomaly
   return first?.facts.invariant === undefined ? undefined : first;
 }
 
-/** The safety rule that broke while a client was waiting for one of the answers of this proof. */
+/** The safety rule that broke before the last answer of this proof. */
 export function findCause(record: TrialRecord, core: readonly Operation[]): Anomaly | undefined {
   const rule = findBrokenRule(record);
   if (rule?.violation !== 'invariant') return undefined;
-  const wasWaiting = (call: Operation): boolean =>
-    call.outcome !== 'info' && call.invokedAt <= rule.at && rule.at <= endTimeOf(call);
-  return core.some(wasWaiting) ? rule : undefined;
+  return core.some((call) => call.outcome !== 'info' && endTimeOf(call) >= rule.at) ? rule : undefined;
 }
 
 /** The call whose answer broke the rule. Undefined if that answer was lost, so that the history has another or none. */

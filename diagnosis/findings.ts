@@ -8,7 +8,7 @@ export interface Findings extends WriteFate {
   readonly anomaly: Anomaly;
   /** The operations that prove the anomaly. A crash or an outage has none. */
   readonly core: readonly Operation[];
-  /** For what clients saw: the rule that a node broke meanwhile. */
+  /** For what clients saw: the rule that a node had broken by then. */
   readonly cause: Anomaly | undefined;
   /** For a broken rule: the call whose answer broke it. */
   readonly offendingCall: Operation | undefined;

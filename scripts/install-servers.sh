@@ -40,6 +40,7 @@ need ip iproute2
 need jemalloc libjemalloc2 '/usr/lib/*-linux-gnu/libjemalloc.so.2'
 need lsof lsof
 need nft nftables
+need firefox-esr firefox-esr
 command -v google-chrome >/dev/null || need chromium chromium
 
 as_root=()

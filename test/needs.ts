@@ -36,7 +36,7 @@ export type Program =
   | ('etcdctl' | 'zookeeper' | 'kazoo' | 'nginx')
   | ('cc' | 'c++' | 'musl-gcc' | 'go' | 'javac' | 'perl' | 'python3' | 'ruby' | 'rustc')
   | ('bash' | 'gdb' | 'git' | 'jq' | 'openssl')
-  | ('chromium' | 'fusermount3' | 'ip' | 'jemalloc' | 'lsof' | 'nft');
+  | ('chromium' | 'firefox-esr' | 'fusermount3' | 'ip' | 'jemalloc' | 'lsof' | 'nft');
 
 interface Ability {
   readonly needs?: readonly (Program | 'linux')[];

@@ -27,7 +27,13 @@ interface AcknowledgingFrame extends RaftFrame {
 }
 
 export function durableBeforeVisible(context: InvariantContext): Invariant {
-  const reportEarlySend = (node: ObservedReplica, to: RaftNodeId, frame: RaftFrame, what: string): void => {
+  const reportEarlySend = (
+    node: ObservedReplica,
+    to: RaftNodeId,
+    frame: RaftFrame,
+    what: string,
+    index?: number,
+  ): void => {
     const { term, vote, lastIndex, snapshotIndex } = node.durable;
     context.reportViolation(
       NAME,
@@ -37,6 +43,7 @@ export function durableBeforeVisible(context: InvariantContext): Invariant {
         frame: frame.type,
         frameTerm: frame.term,
         durableTerm: term,
+        ...(index !== undefined && { index }),
         durableVote: vote,
         durableLastIndex: lastIndex,
         durableSnapshotIndex: snapshotIndex,
@@ -80,7 +87,8 @@ export function durableBeforeVisible(context: InvariantContext): Invariant {
           // An acknowledgement from an earlier term may be sent late, after the log was legitimately truncated.
           if (node.view.term !== frame.term) return;
           const index = frame.index ?? 0;
-          if (!node.durable.holds(index, node.view.termAt(index))) reportEarlySend(node, to, frame, `entry ${index}`);
+          if (!node.durable.holds(index, node.view.termAt(index)))
+            reportEarlySend(node, to, frame, `entry ${index}`, index);
           return;
         }
         case 'snapshot-reply':

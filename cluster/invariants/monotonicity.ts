@@ -37,7 +37,7 @@ export function monotonicity(context: InvariantContext): Invariant {
         'monotonicity',
         `${leader.id} would send ${follower} entry ${progress.next} next, although it is known to hold ${progress.match}`,
         [leader.id, follower],
-        { next: progress.next, match: progress.match, term: leader.view.term },
+        { index: progress.next, match: progress.match, term: leader.view.term },
       );
     const before = match.get(follower);
     if (before === progress.match) return;

@@ -126,7 +126,7 @@ export async function judgeWithFixedTiming(operations: readonly Operation[], mod
 }
 
 /** For trials that many tests and other fixtures start from. */
-function memoize(build: () => Promise<TrialData>): () => Promise<TrialData> {
+export function memoize(build: () => Promise<TrialData>): () => Promise<TrialData> {
   let built: Promise<TrialData> | undefined;
   return () => {
     built ??= build();

@@ -41,7 +41,9 @@ async function withRaftLogs(): Promise<TrialData> {
     lastTerm: 8,
   };
   const logs = data.trial.nodes.map((node, commit) => ({ ...log, node, commit }));
-  const anomalies = data.verdict.anomalies.slice(0, 1).map((one) => ({ ...one, facts: { ...one.facts, logs } }));
+  const anomalies = data.verdict.anomalies
+    .slice(0, 1)
+    .map((one) => ({ ...one, facts: { ...one.facts, logs, index: 4 } }));
   return withVerdict(data, { ...data.verdict, anomalies });
 }
 

@@ -211,7 +211,7 @@ export function electionPreconditions(
         {
           term: view.term,
           ownLastTerm: observed.lastTerm,
-          ownLastIndex: observed.lastIndex,
+          ...(wasRequested && { index: observed.lastIndex }),
           lastTerm: request?.lastTerm ?? null,
           lastIndex: request?.lastIndex ?? null,
         },

@@ -53,7 +53,7 @@ export function logPreconditions(context: InvariantContext): Invariant {
       'justified match',
       `${id} has match index ${match} for ${follower}, which acknowledged only ${upTo} in term ${view.term}`,
       [id, follower],
-      { term: view.term, match, acknowledged: upTo },
+      { term: view.term, index: match, acknowledged: upTo },
     );
   };
 
@@ -75,7 +75,7 @@ export function logPreconditions(context: InvariantContext): Invariant {
       const before = highestCommits[node.index] as number;
       if (!started || hasDamagedDisk || commit <= before) return;
       const summary = `${id} restarted with commit index ${commit}, although it had committed only up to ${before}`;
-      context.reportViolation('justified commit', summary, [id], { before, commit });
+      context.reportViolation('justified commit', summary, [id], { before, index: commit });
     },
     ended(observed) {
       const { node, view, commit } = observed;
@@ -126,7 +126,7 @@ export function logPreconditions(context: InvariantContext): Invariant {
       if (sent !== undefined && sent.term !== before) return;
       context.reportViolation(
         'justified cut',
-        `${id} removed entries ${from} to ${lastIndex}, although no leader had sent conflicting entries`,
+        `${id} removed ${from === lastIndex ? `entry ${from}` : `entries ${from} to ${lastIndex}`}, although no leader had sent conflicting entries`,
         [id],
         { index: from, lastIndexBefore: lastIndex, lastIndex: view.lastIndex, term: view.term },
       );
@@ -144,7 +144,7 @@ export function logPreconditions(context: InvariantContext): Invariant {
         'justified commit',
         `${id} advanced its commit index from ${from} to ${commit}, although messages from leaders justified at most ${Math.max(from, allowed)}`,
         [id],
-        { before: from, commit, allowed, cause: cause?.frame.type ?? null },
+        { before: from, index: commit, allowed, cause: cause?.frame.type ?? null },
       );
     },
   };

@@ -90,7 +90,7 @@ export function votePreconditions(
         {
           term: node.view.term,
           ownLastTerm: node.lastTerm,
-          ownLastIndex: node.lastIndex,
+          index: node.lastIndex,
           lastTerm: request.lastTerm,
           lastIndex: request.lastIndex,
         },

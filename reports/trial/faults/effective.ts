@@ -1,4 +1,4 @@
-/** The faults that a verdict counts and its table marks. One fault may act in several periods, as on each of its nodes. */
+/** The faults that a verdict counts and its table marks. A fault may act in several periods, as one for each node. */
 
 import { diagnose } from '../../../diagnosis/diagnose.ts';
 import type { FaultPeriod } from '../../../diagnosis/faults/periods.ts';

@@ -150,7 +150,6 @@ export function formatEvidence(effect: Json): string {
     }
   };
   walk(effect, 'evidence');
-  if (valuesByField.size === 0) return '–';
   const parts = [...valuesByField].slice(0, EVIDENCE_FIELDS_MAX).map(([name, values]) => {
     const more = values.length > 5 ? ` … ${values.length - 4} more` : '';
     return `${truncate(name.replace(/([a-z])([A-Z])/g, '$1 $2').toLowerCase(), 30)} ${values.slice(0, more === '' ? 5 : 4).join(', ')}${more}`.trim();

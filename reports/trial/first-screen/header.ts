@@ -16,6 +16,8 @@ import { formatDuration, hasTimeUnit } from '../../times.ts';
 import { capitalize } from '../../wording.ts';
 import { describeUnusedLinks } from '../coverage.ts';
 import { formatFaultSteps } from '../script-steps.ts';
+import { describeCause, type VerdictText } from '../sentence/anomaly-sentence.ts';
+import { createSentenceContext } from '../sentence/context.ts';
 import { summarizeVerdict } from '../sentence/short-verdict.ts';
 import { listMissedSites } from '../sentence/verdict.ts';
 import { renderConsistencyLevels } from '../transaction-levels.ts';
@@ -28,7 +30,7 @@ export function renderHeader(data: TrialData): Markup {
   const { outcome } = data.trial;
   const { title: anomalyTitle, sentence } = summarizeVerdict(data);
   const title = listMissedSites(data).length > 0 ? 'Crash site missed' : anomalyTitle;
-  const { lead, details } = outcome === 'broken' ? buildBrokenHeadline(data) : { lead: sentence, details: [] };
+  const { lead, details } = outcome === 'broken' ? buildBrokenHeadline(data) : separateCause(data, sentence);
   const related = (data.related ?? []).map(({ text, href }) =>
     href === null ? html`<span>${text}</span>` : html`<a href="${href}">${text}</a>`,
   );
@@ -42,6 +44,13 @@ ${renderCaveats(data)}${outcome === 'pass' ? renderGaps(data) : null}
 ${renderNextCommand(data)}
 <div class="asides">${renderSettings(data)}${renderOtherCommands(data)}${renderParagraph(related, 'related')}</div>
 </header>`;
+}
+
+/** A broken rule stands below the heading, which keeps to what clients saw. */
+function separateCause(data: TrialData, sentence: string): VerdictText {
+  const { primary } = diagnose(data);
+  const details = primary === undefined ? [] : describeCause(createSentenceContext(data, primary));
+  return { lead: details.reduce((lead, cause) => lead.replace(` ${cause}`, ''), sentence), details };
 }
 
 /** For a trial that was shrunk on processes: how often it fails, and its steps. */

@@ -263,5 +263,5 @@ export function buildAnomalyRows({ data }: ReportContext, { anomaly, at, nodes, 
         caption: html`<b>${clue.text}</b>`,
       }),
     );
-  return [...clueRows, { kind: 'anomaly', at: anomaly.core.length > 0 ? at : anomaly.at, nodes, caption }];
+  return [...clueRows, { kind: 'anomaly', at: anomaly.shape === 'invariant' ? anomaly.at : at, nodes, caption }];
 }

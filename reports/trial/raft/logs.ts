@@ -21,15 +21,13 @@ export function renderRaftLogs(anomaly: Anomaly): Markup | null {
     ({ node }, position) => position < NODES_MAX || node === violatingNode,
   );
   const [{ from: firstIndex = 1 } = {}] = logs;
-  // Equal logs show nothing, unless the invariant names one of their entries.
-  const areEqual = logs.length > 1 && new Set(logs.map(({ terms, commit }) => `${terms} ${commit}`)).size === 1;
-  if (logs.length === 0 || (areEqual && violatingIndex === undefined)) return null;
+  // Logs explain nothing about a rule that names none of their entries.
+  if (logs.length === 0 || violatingIndex === undefined) return null;
   const last = Math.max(...logs.map(({ terms }) => firstIndex + terms.length - 1), firstIndex);
   const indexes = Array.from({ length: last - firstIndex + 1 }, (_, position) => firstIndex + position);
   const style = (index: number): string => (index === violatingIndex ? 'named' : '');
   // Long numbers do not fit above every entry.
-  const isNumbered = (index: number): boolean =>
-    last < 1000 || (index - (typeof violatingIndex === 'number' ? violatingIndex : last)) % 2 === 0;
+  const isNumbered = (index: number): boolean => last < 1000 || (index - violatingIndex) % 2 === 0;
   const head = indexes.map(
     (index) => html`<th scope="col" class="${style(index)}"><span>${isNumbered(index) ? index : ''}</span></th>`,
   );

@@ -176,9 +176,11 @@ export function buildStatement(context: SentenceContext, scale: TimeScale, detai
     return { lead: `${nameProcessesAsClients(transactionText, data.notation)}${formatCoreLocations(context)}` };
   }
   if (roles.length === 0 && anomaly.shape in SYSTEM_KINDS) {
-    const call = offendingCall && buildPhrases(context, scale, offendingCall, detail);
-    const answer = call && (isPlainRead(offendingCall) && offendingCall.outcome === 'ok' ? call.answered() : call.call);
-    return { lead: describeSystemAnomaly(context, detail) + (answer ? `: ${answer}` : '') };
+    const rule = describeSystemAnomaly(context, detail);
+    if (offendingCall === undefined) return { lead: rule };
+    const { call, answered } = buildPhrases(context, scale, offendingCall, detail);
+    if (offendingCall.outcome !== 'ok') return { lead: `${call} failed, and ${rule}` };
+    return { lead: `${isPlainRead(offendingCall) ? answered() : `${call} succeeded`}, but ${rule}` };
   }
   const operations = roles.map((role) => [role, findInAnomaly(data, anomaly, anomaly.facts[role])] as const);
   const phrases: { [role: string]: OperationPhrases } = {};
@@ -218,7 +220,7 @@ function describeSystemAnomaly({ anomaly, data, blame }: SentenceContext, detail
 
 const LOCATIONS_MAX = 6;
 
-/** The locations of the core's operations in the imported file: " (line 3, line 5)". Those of a cycle are in its order. */
+/** Where the core's operations stand in the imported file: " (line 3, line 5)". A cycle keeps its order. */
 export function formatCoreLocations({ anomaly, data }: SentenceContext): string {
   const cycle = data.verdict.isolation?.anomalies[anomaly.facts.example ?? -1]?.circle ?? [];
   const core = [...new Set([...cycle.map(({ from }) => from), ...anomaly.core])];

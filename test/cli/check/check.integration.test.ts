@@ -88,6 +88,11 @@ it('reads pairs as plain values with --no-tuples, in the report too', async () =
   expect(page).toContain('npx ordeal check --model cas-register --no-tuples -');
 });
 
+it('writes the report to the file that --out names, if that ends in .html', async () => {
+  await ordealWithInput(BY_KEY, 'check', '--out', join(directory, 'named', 'page.html'), '-');
+  expect(readFileSync(join(directory, 'named', 'page.html'), 'utf8')).toContain('npx ordeal check');
+});
+
 it('names a bad line and what was expected, and notes what it skipped', async () => {
   const misspelt = file('misspelt', `${NOTHING_SUCCEEDED}\n${NOTHING_SUCCEEDED.replace('outcome', 'outcom')}`);
   const answered5 = file('answered-5', ednHistory(['enqueue', '1', '5'], ['dequeue', 'nil', '1']));

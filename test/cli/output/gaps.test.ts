@@ -17,7 +17,7 @@ it('a pass shows its three most important gaps, each with what to do', () => {
     'PASS',
     '  gaps    No failover was seen. Test with kill or partition; to require a failover, set majorityServes: true.',
     '          Untested faults: kill, power (unsynced data was not dropped). Add them to the faults, or test longer if they are among them.',
-    '          Untested methods: cas. Give the client those that the store has, and test longer or with a --workload that calls them.',
+    '          Untested methods: cas. Test longer, or with a --workload that calls them.',
     '          (2 more with --verbose)',
     '',
   ]);

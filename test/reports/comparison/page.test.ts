@@ -71,7 +71,7 @@ it('a compared trial counts lost and unanswered operations, and measures outages
     trials: [{ ...compared, faults: [fault('kill', 6, 8)], periods: [toPeriod(fault('kill', 7, 8))] }],
   });
   expect(textOf(page)).toMatch(
-    /1 lost of 2 confirmed writes Longest outage 3 s .* no answer 33.3% .* kill of n1 2.0 to 3.0 s/,
+    /1 lost of 2 confirmed writes Longest outage 3 s .* no answer 33.3% .* kill of n1 7.0 to 8.0 s/,
   );
   // As in the report, one follower's read proves no loss.
   const unproved = await trialWith({ operations: operations.slice(0, -1) }, 'set');

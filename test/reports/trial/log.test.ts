@@ -135,7 +135,7 @@ it('markup and terminal escapes in a log stay text', () => {
 it('mentions buffering only for a program that logged nothing', () => {
   expect(renderLogSection(logging(), 0)?.markup).toContain(`${node} logged nothing. A program that buffers`);
   const hosted = { ...start(0), detail: { commands: [], isHosted: true } };
-  expect(renderLogSection({ ...logging(), nodeEvents: [hosted] }, 0)).toBeNull();
+  expect(renderLogSection({ ...logging(), nodeEvents: [hosted] }, 0)?.markup).toContain('No node logged anything.');
   expect(renderLogSection(logging(TELLING), 6)?.markup).not.toContain('logged nothing');
 });
 

@@ -93,9 +93,8 @@ describe('a report', () => {
         [
           'Two leaders in one term',
           'Raft allows one leader per term.',
-          'What was seen',
+          'Cause: Two leaders in one term',
           '<svg class="core lanes"',
-          'One other anomaly',
           'Two compare-and-sets',
         ],
       ],

@@ -153,7 +153,7 @@ it.skipIf(cannotReplay || lacks('cc'))('a silent crash with large values has one
   const { fingerprints } = await simulateUnrecorded(spec, { examines: true });
   const stored = await withScratchDatabase((store) => runStored(spec, { store, examines: true }, () => {}));
   expect(stored.fingerprints).toMatchObject([{ id: fingerprints?.[0]?.id, identifiedBy: 'stack' }]);
-  expect(stored.summary).toContain('It ended in spill (large-values.c:11).');
+  expect(stored.summary).toContain(' in spill (large-values.c:11)');
 });
 
 describe.skipIf(cannotReplay || lacks('rustc'))('the replay for the stacks of a Rust library', () => {

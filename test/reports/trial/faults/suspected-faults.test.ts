@@ -117,14 +117,14 @@ it('the situation tells only effective faults that met the write or the read', a
   ]);
 });
 
-it('the table gives a fault’s recovery only in the row of its last period', async () => {
+it('the table has one row for a fault of several periods', async () => {
   const data = await trialWith({
     faults: [fault('kill', 1, 9, { targets: ['n1', 'n2'] })],
     nodeEvents: [event(1, 'n1', 'exited'), event(2, 'n2', 'exited')],
   });
   const series = {
     ...computeChartSeries([], [], [], 20e9),
-    recoveries: [{ fault: 0, silenceNs: 3e9, recoveredAfterNs: 0 }],
+    recoveries: [{ fault: 0, recoveredAfterNs: 0 }],
   };
-  expect(textOf(renderFaultTable(data, series))).toMatch(/kill of n1 .* – – kill of n2 .* 3 s at once/);
+  expect(textOf(renderFaultTable(data, series))).toMatch(/kill of n1; kill of n2 [^✓]*✓ yes [^✓]* at once/);
 });

@@ -47,7 +47,7 @@ describe('the decisive messages of an election', () => {
   });
 
   it('stand beside logs that mark the committed entries', () => {
-    const picture = renderRaftLogs(anomaly(4, { facts: { logs: [candidate] } }));
+    const picture = renderRaftLogs(anomaly(4, { facts: { logs: [candidate], index: 1 } }));
     expect(picture?.markup.match(/(?<=class="entry )[^"]*/g)).toEqual(['term-1 committed', 'term-1', 'term-3']);
   });
 });

@@ -23,8 +23,17 @@ describe('the sentence of a violation', () => {
     );
   });
 
-  test('names a violated invariant', async () => {
-    expect(describeTrialVerdict(await invariant())).toBe(
+  test('leads with what clients saw, and names a violated invariant as its cause', async () => {
+    expect(describeTrialVerdict(await invariant())).toMatch(
+      /^Two compare-and-sets from one value: .*\. Cause: n1 and n3 were both leader of term 8\./,
+    );
+  });
+
+  test('names a violated invariant that no client noticed', async () => {
+    const data = await invariant();
+    expect(
+      describeTrialVerdict(withVerdict(data, { ...data.verdict, anomalies: data.verdict.anomalies.slice(0, 1) })),
+    ).toBe(
       'Two leaders in one term: n1 and n3 were both leader of term 8, at 4.420 s. This was during the partition {n1,n2} | {n3,n4,n5}.',
     );
   });
