@@ -125,7 +125,7 @@ function renderAnswers({ trials, timeMs }: ComparisonPage): Markup | null {
     return buildLane({ ...trial, bins }, peak);
   });
   const note =
-    'Faults are shaded. All nodes shared one machine and one disk, so compare the lost writes rather than the speed.';
+    'Time counts from each system’s start. Faults are shaded. All nodes shared one machine and one disk, so compare the lost writes rather than the speed.';
   const picture = renderTimeline({ title, lanes, times: { from: 0, to: binCount * binNs }, scale: TENTHS_OF_SECOND });
   return renderSection(title, [picture, renderParagraph(note, 'note')]);
 }

@@ -63,7 +63,7 @@ describe.skipIf(lacks('chromium'))('the page in a browser', () => {
     const heading = (await page.locator('h1').textContent()) ?? '';
     expect(heading.length, name).toBeGreaterThan(20);
     if (name !== 'hostile' && name !== 'broken')
-      expect(heading).toBe(summarizeVerdict(written.get(name) as TrialData).sentence);
+      expect(heading).toBe(summarizeVerdict(written.get(name) as TrialData).sentence.split(' Cause: ')[0]);
     expect(troubles, name).toEqual([]);
     expect(await page.evaluate("'hacked' in window"), name).toBe(false);
     if (audit === undefined) return;

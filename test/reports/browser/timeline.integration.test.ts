@@ -174,10 +174,10 @@ describe.skipIf(lacks('chromium'))('the timeline in a browser', () => {
     await press('/');
     expect(await page.evaluate('document.activeElement?.id')).toBe('search');
     await page.keyboard.type('client 3 12');
-    await untilTrue(page, "document.querySelector('.tally')?.textContent === '1 found'");
+    await untilTrue(page, "document.querySelector('.tally')?.textContent === '1 found on k77'");
     await press('Enter');
     expect(await detailsTitle(page)).toBe('client 3: read of k77');
-    expect(await page.locator('.tally').textContent()).toBe('1 of 1');
+    expect(await page.locator('.tally').textContent()).toBe('1 of 1 on k77');
     expect(troubles).toEqual([]);
   });
 

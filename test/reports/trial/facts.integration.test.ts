@@ -47,7 +47,7 @@ async function crash(): Promise<TrialData> {
     ...frames,
   ]);
   const facts = { reason: reason.text, codedReason: reason, detail: { node: 'n1' } };
-  const crashed = anomaly(5000, { violation: 'crash', shape: 'crash', facts });
+  const crashed = anomaly(5, { violation: 'crash', shape: 'crash', facts });
   const stack = [
     { function: 'on_fatal_signal', file: 'src/main.c', line: 301 },
     { function: '<signal handler called>', file: '', line: 0 },

@@ -88,9 +88,9 @@ const KINDS: readonly (readonly [name: string, make: () => Promise<TrialData>, t
   ['a lost write', lostWrite, /Kill of n1.*write 32.*acknowledged.*killed.*read → 31/s],
   ['two compare-and-sets', splitBrain, /both replaced the same value.*cas 3→4.*cas 3→5/s],
   ['a broken rule without logs', invariant, /both leader of term 8.*Partition/s],
-  ["a user's Raft", ownRaft, /without committed entry.*Each entry of a log/s],
+  ["a user's Raft", ownRaft, /without committed entry.*Each entry shows its term/s],
   ['write skew', () => ring(2), /append 1000 to account-1.*did not see/s],
-  ['a ring of four', () => ring(4), /Each of four transactions(.*did not see){4}/s],
+  ['a ring of four', () => ring(4), /without the append of 100\d.*cycle of four transactions(.*did not see){4}/s],
   ['a ring of six', () => ring(6), /(.*did not see){6}/s],
   [
     'a log',

@@ -75,7 +75,7 @@ export const ON_PROCESSES: FoundCases = {
     // With this seed, the kill hits the primary.
     fields: { description: 'javascript', flaws: ['keeps-exiting'], seed: 4 },
     outcome: 'violation',
-    says: /n2 exited unexpectedly/,
+    says: /n2 crashed with/,
   },
   'a node that the written-out members omit': {
     fields: { mistake: 'members-written-out' },
