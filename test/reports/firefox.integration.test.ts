@@ -39,7 +39,7 @@ async function startFirefox(folder: string) {
   async function send(method: string, params: object) {
     socket.send(JSON.stringify({ id: 1, method, params }));
     for (;;) {
-      const message = JSON.parse((await messages.next()).value[0].data);
+      const message = JSON.parse((await messages.next()).value?.[0].data);
       if (message.type === 'error') throw new Error(message.message);
       if (message.type === 'success') return message.result;
       if (message.params.level === 'error') errors.push(message.params.text);

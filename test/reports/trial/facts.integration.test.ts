@@ -63,7 +63,7 @@ async function crash(): Promise<TrialData> {
 async function scripted(): Promise<TrialData> {
   const data = await pass();
   const { coverage = expect.unreachable() } = data.verdict;
-  const load = { asked: 2, ran: 2, firstScripted: 0 };
+  const load = { asked: 2, ran: 2, ok: 2, firstScripted: 0 };
   return { ...data, verdict: { ...data.verdict, coverage: { ...coverage, load } } };
 }
 
