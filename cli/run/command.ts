@@ -142,7 +142,10 @@ async function runAndPrintTrial(
     .record(spec, {
       ...createSingleTrialOptions(),
       ...options,
-      origin: recordOwner(createCommandSource(options.store.directory, flags.config), spec),
+      origin: {
+        ...recordOwner(createCommandSource(options.store.directory, flags.config), spec),
+        ...(flags.huntArgs && { huntArgs: flags.huntArgs }),
+      },
       failFast,
       warnsEarly: !quiet,
       onRerun: () =>
