@@ -121,6 +121,8 @@ export interface FaultDurations {
   readonly allMs?: readonly [min: number, max: number] | undefined;
   /** The range for the long ones among the faults that can force a failover. */
   readonly longMs?: readonly [min: number, max: number] | undefined;
+  /** The limit for every second crash, unless it is long. */
+  readonly briefCrashMs?: number | undefined;
 }
 
 const LONG_PPM = 300_000;
@@ -153,7 +155,7 @@ export function drawSchedule(
   nodes: readonly NodeId[],
   windowNs: number,
   pace = 1,
-  { allMs, longMs }: FaultDurations = {},
+  { allMs, longMs, briefCrashMs = Infinity }: FaultDurations = {},
 ): ScheduledFault[] {
   const schedule: ScheduledFault[] = [];
   const stretch = stretchOf(kinds.length);
@@ -170,8 +172,12 @@ export function drawSchedule(
         longMs !== undefined &&
         fault.leaderParams !== undefined &&
         chance(timing(occurrence, DRAW_KEY.isLong), LONG_PPM);
+      const isBrief = occurrence % 2 === 0 && fault.traits?.processes === 'crashed';
       const drawnMs = Math.max(
-        Math.round(drawDurationMs(DURATION_MS.min, DURATION_MS.max) / pace),
+        Math.min(
+          Math.round(drawDurationMs(DURATION_MS.min, DURATION_MS.max) / pace),
+          isBrief ? briefCrashMs : Infinity,
+        ),
         isLong ? drawDurationMs(...longMs) : 0,
       );
       const durationNs =

@@ -11,6 +11,7 @@ import { isNetworkFault } from '../../nemesis/targets/roles/aims.ts';
 import type { TrialSystem } from '../../systems/running-system.ts';
 import type { WorldKind } from '../../world/traits.ts';
 import type { SpecNames } from './definitions.ts';
+import { holdMsOf } from './hold-time.ts';
 import { trialTraits } from './traits.ts';
 
 export const DEFAULT_TIME_MS = 20_000;
@@ -61,7 +62,9 @@ export function drawTimedSchedule(
   const windowNs = spec.timeMs * MS;
   const longMs =
     failoverMs === undefined ? DEFAULT_FAILOVER_MS : ([Math.round(1.5 * failoverMs), 2 * failoverMs] as const);
-  const lengths = { allMs: spec.faultTimeMs, longMs: hasSlowFailover(spec) ? longMs : undefined };
+  // A node that forgets its leases is caught only if it is back before they expire.
+  const briefCrashMs = Math.ceil((holdMsOf(spec) ?? 0) / 10) || undefined;
+  const lengths = { allMs: spec.faultTimeMs, longMs: hasSlowFailover(spec) ? longMs : undefined, briefCrashMs };
   const drawn = drawSchedule(spec.seed, kinds, nodes, windowNs, choosePace(kinds.length, windowNs), lengths);
   if (!trialTraits(spec).recoversSlowly) return drawn;
   const networkFaults = kinds.filter(isNetworkFault).map(({ name }) => name);

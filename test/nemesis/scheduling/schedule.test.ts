@@ -3,6 +3,7 @@ import { describe, expect, it } from 'vitest';
 import { FAULTS } from '../../../nemesis/registry.ts';
 import { choosePace, drawSchedule } from '../../../nemesis/scheduling/schedule.ts';
 import { SEED_MAX } from '../../../runtime/draw.ts';
+import { parseSpec } from '../../../trial/spec/spec.ts';
 
 const nodes = ['n1', 'n2', 'n3', 'n4', 'n5'];
 const kinds = [...FAULTS.values()];
@@ -60,4 +61,10 @@ describe('a schedule of faults', () => {
     const schedule = drawSchedule(1, kinds, nodes, 20e9);
     expect(JSON.parse(JSON.stringify(schedule))).toEqual(schedule);
   });
+});
+
+it('a trial of leases restarts a node before they expire', async () => {
+  const crashes = (holdMs: number, seed: number) =>
+    parseSpec({ workload: 'lease', holdMs, faults: ['kill'], world: 'simulator', seed }).schedule;
+  await fc.assert(fc.property(seeds, (seed) => crashes(1000, seed).some(({ durationNs }) => durationNs <= 100e6)));
 });
