@@ -55,6 +55,7 @@ export class FindKeeper implements FollowUp {
   readonly #unread: Iterator<TrialSummary>;
   /** The ids of the finds that were listed as they came. */
   readonly #seenIds = new Set<string | undefined>();
+  readonly #problems = new Map<TrialSummary, Find>();
   #queued = 0;
   #done = 0;
   #work = Promise.resolve();
@@ -75,6 +76,7 @@ export class FindKeeper implements FollowUp {
 
   /** Keeps the finds that the tally has gained, one after another. */
   catchUp(): Promise<void> {
+    for (const crash of listUndecidedCrashes(this.#options.tally)) this.#reportProblem(crash);
     for (; this.#queued < this.#options.tally.finds.size; this.#queued++) {
       const run: TrialSummary = this.#unread.next().value;
       // An earlier find may keep this one waiting for minutes.
@@ -89,8 +91,12 @@ export class FindKeeper implements FollowUp {
   /** Stores a trial that was broken or undecided, if it can be. */
   async keepProblem(run: TrialSummary): Promise<Find> {
     this.#options.onBegan?.(run);
-    const find = reportFind(this.#describe(run), this.#options);
+    const find = this.#reportProblem(run);
     return canBeRecorded(run) ? investigate(find, ['record'], this.#options) : find;
+  }
+
+  #reportProblem(run: TrialSummary): Find {
+    return this.#problems.getOrInsertComputed(run, () => reportFind(this.#describe(run), this.#options));
   }
 
   #describe(run: TrialSummary) {

@@ -1,4 +1,5 @@
 import { expect, it } from 'vitest';
+import { because } from '../../../history/reasons/reason.ts';
 import { withScratchDatabase } from '../../../series/executors/stored-run.ts';
 import { runHunt } from '../../../series/hunt/driver.ts';
 import { createHostedHunt } from '../../../series/hunt/hunt.ts';
@@ -8,7 +9,7 @@ import { type Cause, proveCause } from '../../../series/identity/cause.ts';
 import { parseIdentity } from '../../../series/identity/text.ts';
 import { FindKeeper } from '../../../series/investigation/keeper.ts';
 import type { TrialSummary } from '../../../series/summary.ts';
-import { expecting } from '../failure/records.ts';
+import { expecting, openList } from '../failure/records.ts';
 import { storeScriptedTrial } from '../scripted-trial.ts';
 import { buildSummary, scriptRunner } from '../summaries.ts';
 
@@ -60,6 +61,18 @@ it('stores the first find of each group when it appears, and counts the others',
     ],
     errors: [],
   });
+});
+
+it('lists a crash that left its trial undecided while the hunt still runs', async () => {
+  const { store, list } = openList();
+  const tally = new HuntTally();
+  const parts = { main: createHostedHunt({ workload: 'register' }, [], 100) };
+  const options = { tally, parts, store, source: expecting(), signal: new AbortController().signal, endsAt: 0 };
+  const keeper = new FindKeeper({ ...options, runner: scriptRunner(() => buildSummary('pass')) });
+  const reason = because('hung-while-closing', { node: 'n1', how: 'did not exit' });
+  tally.add(buildSummary('unknown', { reasons: [reason] }));
+  await keeper.catchUp();
+  expect(list.list()).toHaveLength(1);
 });
 
 it('tells a loss in a checkpoint from one in an append', async () => {
