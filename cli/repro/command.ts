@@ -345,7 +345,7 @@ async function reproduceRecord(
   if (failure && recurrence?.answer === 'gone' && isAsRecorded && mismatch === null) {
     const stillOpen = closeAfterRepro(database, trial, failure.spec, recurrence.cleanTries);
     if (stillOpen !== null && !flags.quiet)
-      printStderr(`the failure ${stillOpen} stays open for nightly runs, which make enough replays for a rare bug\n`);
+      printStderr(`the failure ${stillOpen} stays open until nightly runs have made enough clean replays\n`);
   }
   if (mismatch !== null) printStderr(`ordeal: ${mismatch}\n`);
   return isCutShort ? EXIT_INTERRUPTED : exitCodeOf(outcome);

@@ -79,11 +79,8 @@ export function toRecordedFailure(failure: Failure, spec: CompleteSpec) {
 }
 
 /** Gives a record that was made from a trial the id that a nightly run has listed. */
-export function withFingerprint<Record extends Pick<Failure, 'symptoms'> & Partial<Failure>>(
-  failure: Record,
-  fingerprint: Fingerprint,
-) {
-  if (failure.fingerprint?.id === fingerprint.id) return { ...failure, fingerprint };
+export function withFingerprint(failure: Failure, fingerprint: Fingerprint): Failure {
+  if (failure.fingerprint.id === fingerprint.id) return { ...failure, fingerprint };
   const own = failure.symptoms.find((symptom) => listMatchingIds(symptom.fingerprint).includes(fingerprint.id));
   return { ...failure, fingerprint, symptoms: [{ ...(own ?? (failure.symptoms[0] as FailureSymptom)), fingerprint }] };
 }
@@ -109,6 +106,13 @@ function describeUndecidedCrash(reasons: readonly Reason[], system: string | nul
   const fingerprint = { ...fingerprintOfReason('unknown', reason, system), standsAlone: true };
   const finding = { headline: capitalize(reason.text).slice(0, SENTENCE_CHARS_MAX) };
   return { fingerprint, symptoms: [{ fingerprint, oracle: CRASH }], finding, code, stages: [] };
+}
+
+/** For a failure of which only a nightly run's result is left. Any violation in a replay keeps it open. */
+export function describeNamedFailure(fingerprint: Fingerprint, finding: Failure['finding'], code: TestedCode): Failure {
+  const symptoms = [{ fingerprint, oracle: { violation: 'linearizability', invariant: null } as const }];
+  const headline = finding.headline.slice(0, SENTENCE_CHARS_MAX);
+  return { fingerprint, symptoms, finding: { ...finding, headline }, code, stages: [] };
 }
 
 /** What is known of a failure before its trial is recorded. Null if the trial shows none. */

@@ -29,8 +29,12 @@ const isExcused = (symptom: Fingerprint, expected: ReadonlySet<string>): boolean
 export function splitFailure(failure: Failure, known: readonly KnownFailure[], expected: ReadonlySet<string>) {
   const { fingerprint: repeated, symptoms } = failure;
   const isRerun = repeated.id !== symptoms[0]?.fingerprint.id;
+  const isShownBeside =
+    isRerun &&
+    repeated.standsAlone &&
+    symptoms.some(({ fingerprint, isShrunk }) => fingerprint.id === repeated.id && !isShrunk);
   // The rerun of a loss may only be able to show that a write was missed.
-  const hasWrongAnswer = !repeated.standsAlone || !symptoms[0]?.fingerprint.standsAlone;
+  const hasWrongAnswer = !repeated.standsAlone || !(isShownBeside || symptoms[0]?.fingerprint.standsAlone);
   let ofWrongAnswers = isRerun && hasWrongAnswer && !expected.has(repeated.id) ? repeated : undefined;
   let ofFirst: Fingerprint | undefined;
   const findOwner = ({ fingerprint, isShrunk }: FailureSymptom, rank: number): Fingerprint => {
@@ -53,13 +57,13 @@ export function splitFailure(failure: Failure, known: readonly KnownFailure[], e
     const fingerprint = owners[rank] as Fingerprint;
     const own = { ...failure, fingerprint, symptoms: group.map(([, symptom]) => symptom) };
     return {
-      // The stages were about the first symptom.
+      // The name, the rate and the stages belong to the first symptom, unless a rerun has brought them along.
       failure:
-        rank === 0
+        rank === 0 && !isShownBeside
           ? own
           : {
               ...own,
-              finding: describeBeside(first),
+              finding: rank === 0 ? { ...failure.finding, name: undefined } : describeBeside(first),
               rate: undefined,
               stages: failure.stages.filter((name) => name === 'record'),
             },

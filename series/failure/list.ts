@@ -23,6 +23,7 @@ import { codeSchema, failureSchema } from './failure.ts';
 import { splitFailure } from './grouping.ts';
 import type { FailureSource, Owner } from './source.ts';
 import { findSubject, ownerSchema, subjectSchema } from './source.ts';
+import { isSameCode } from './tested-code.ts';
 
 const listedSchema = failureSchema.extend({
   subject: subjectSchema,
@@ -106,6 +107,17 @@ export class FailureList {
     return JSON.parse(this.#database.failures.readSpec(listed));
   }
 
+  /** The failure's example, for `add`. */
+  readSighting(listed: ListedFailure): Sighting {
+    const { trial, provenance, lastSeenAt: at } = listed;
+    return { failure: failureSchema.parse(listed), spec: this.readSpec(listed), trial, provenance, at };
+  }
+
+  /** The failure with this id that belongs to nightly runs. */
+  findOwned(id: string | undefined): ListedFailure | undefined {
+    return this.#read().find((listed) => listed.scope === OWNED && listed.id === id);
+  }
+
   /**
    * Returns the trial's failures in the order of its symptoms. `earlier` are the listings of the same trial from when
    * less was known, which these replace.
@@ -169,12 +181,9 @@ export class FailureList {
       return;
     }
     this.#database.writeAtomically(() => {
-      const spec = this.readSpec(listed);
+      const sighting = this.readSighting(listed);
       this.#database.failures.delete(listed);
-      this.add(
-        { ...listed, failure: failureSchema.parse(listed), spec, at: listed.lastSeenAt },
-        { ownerOf: () => owner },
-      );
+      this.add(sighting, { ownerOf: () => owner });
     });
   }
 
@@ -244,7 +253,8 @@ function recordSighting(
   seen: Pick<ListedFailure, 'scope' | 'id' | 'subject' | 'owners' | 'expectedUntil'>,
 ) {
   // A trial from before the fix, such as that of an old bundle, says nothing new.
-  if (known?.closed !== undefined && at < known.closed.at) return { listed: known, isExample: false };
+  if (known?.closed !== undefined && at < known.closed.at && !isSameCode(known.closed.code, failure.code))
+    return { listed: known, isExample: false };
   const open = known?.closed === undefined ? known : undefined;
   const isLatest = at >= (open?.lastSeenAt ?? 0);
   // A rate holds only for its own spec, so the two are replaced together.

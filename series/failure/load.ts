@@ -23,7 +23,7 @@ export async function loadListedFailure(database: ResultsDatabase, listed: Liste
     return { ...loaded, spec: buildRerunSpec(database, loaded.trial) };
   }
   const spec = new FailureList(database).readSpec(listed);
-  if (!isRecord(spec) || spec.seed === undefined) throw new InputError('its trial has been deleted');
+  if (!isRecord(spec) || spec.seed === undefined) throw new InputError('its trial is gone');
   const { id, provenance, lastSeenAt: startedAt, subject } = listed;
   const { system, workload = null } = subject;
   const loaded = await loadTrial(database, { id, spec, system, workload, provenance, startedAt }, flags);

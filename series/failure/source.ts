@@ -14,7 +14,7 @@ import { relativePath } from '../../runtime/slashes.ts';
 import { DEFAULT_SYSTEM } from '../../systems/registry.ts';
 import type { Config } from '../../trial/project/config.ts';
 import { openProject, resolveEntry, specFieldsOf, targetsOf, withoutUndefined } from '../../trial/project/project.ts';
-import { projectRoot } from '../../trial/project/root.ts';
+import { findConfigFiles, projectRoot } from '../../trial/project/root.ts';
 import type { WithDefinitions } from '../../trial/spec/definitions.ts';
 import type { CompleteSpec } from '../../trial/spec/schema.ts';
 import { givenRecoveryMs } from '../../trial/spec/timing.ts';
@@ -57,9 +57,15 @@ export function findOwner(
 }
 
 /** Nobody can start that nightly run any more, so its failures pass to whichever uses the folder now. */
-export const isOwnerGone = (directory: string, { config, system }: Owner): boolean =>
-  !existsSync(resolve(directory, config)) ||
-  (system !== undefined && isUserFile('system', system) && !isPresent('system', resolveUserFile('system', system)));
+export function isOwnerGone(directory: string, owner: Owner): boolean {
+  const config = resolve(directory, owner.config);
+  // A project that had no configuration may have one by now.
+  if (!existsSync(config) || findConfigFiles(config).length > 0) return true;
+  return (['system', 'node', 'workload'] as const).some((role) => {
+    const name = owner[role];
+    return name !== undefined && isUserFile(role, name) && !isPresent(role, resolveUserFile(role, name));
+  });
+}
 
 /** Whether a nightly run with this configuration tests such trials. Only loaded files tell an option's default. */
 export function isConfigured(subject: Subject, config: Config, { definitions }: WithDefinitions): boolean {

@@ -23,6 +23,7 @@ import type { RepeatResult } from '../repro/repeat-trial.ts';
 import { buildRerunSpec } from '../repro/rerun-spec.ts';
 import type { Failure } from './failure.ts';
 import { describeRecordedFailure, failureSchema, isFailure, toRecordedFailure } from './failure.ts';
+import type { ListedFailure } from './list.ts';
 import { findCodeOfTrial } from './tested-code.ts';
 
 /** Null if the trial shows none. A trial that has no record yet gets one, which is not stored. */
@@ -62,6 +63,13 @@ export function readMeasuredRate(database: ResultsDatabase, trial: TrialRow, kno
   const counts = readReproCounts(database.directory, trial.id);
   const rate = sumRates(counts.filter(({ same, commit }) => same > 0 || isSameCommit(commit, recordedCommit)));
   return rate.tries > (known?.tries ?? 0) ? rate : known;
+}
+
+/** The reruns of a trial measure its first failure. One beside that may be far rarer. */
+export function readListedRate(database: ResultsDatabase, listed: ListedFailure): FailureRate | undefined {
+  const trial = database.findTrial(listed.trial);
+  const isFirst = trial !== null && readTrialFailure(database, trial)?.fingerprint.id === listed.id;
+  return isFirst ? readMeasuredRate(database, trial, listed.rate) : listed.rate;
 }
 
 /** Stores how often repeats on processes, or simulated neighbours, ended as a trial did. Null if none counted. */

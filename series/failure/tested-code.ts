@@ -5,10 +5,18 @@ import { lstatSync } from 'node:fs';
 import path from 'node:path';
 import type { TrialRow } from '../../history/store/stored-trial.ts';
 import { isCommit, isSameCommit, type TestedCode } from '../../reports/nightly/failure-history.ts';
+import { isAncestor } from '../../trial/project/git.ts';
 import { projectRoot } from '../../trial/project/root.ts';
 import { readGitCommit, testedCommit } from '../../trial/provenance.ts';
 import { hashOf } from '../hash.ts';
-import type { ListedFailure } from './list.ts';
+
+/** What the list knows of the code on which a failure has run. */
+interface CodeHistory {
+  readonly code: TestedCode;
+  readonly failedCode: readonly TestedCode[];
+  readonly latestCode: TestedCode;
+  readonly closed?: { readonly code: TestedCode } | undefined;
+}
 
 export function readTestedCode(root = projectRoot()): TestedCode {
   const commit = readGitCommit(root);
@@ -51,14 +59,18 @@ export const isSameCode = (a: TestedCode, b: TestedCode): boolean =>
  * The files that failed are still the code that failed once they are committed, or restored by a revert. But an empty
  * commit counts as a change: it is how a user declares a fix that git cannot see. False outside git.
  */
-export function hasFailedOn({ failedCode, latestCode }: ListedFailure, code: TestedCode): boolean {
+export function hasFailedOn({ failedCode, latestCode }: CodeHistory, code: TestedCode): boolean {
   if (failedCode.some((failed) => isSameCode(failed, code))) return true;
   const isEmptyCommit = hasSameSources(latestCode, code) && isCommit(latestCode.commit) === isCommit(code.commit);
   return !isEmptyCommit && failedCode.some((failed) => hasSameSources(failed, code));
 }
 
+/** Whether the checkout descends from the commit of a failure. Another commit may be from before the bug. */
+export const followsFailedCommit = ({ code: { commit } }: CodeHistory): boolean =>
+  commit === null || isAncestor(projectRoot(), commit.replace(/-dirty$/, ''), 'HEAD');
+
 /** A closed failure is open again for a run that goes back to the code that failed. */
-export const isOpenOn = (listed: ListedFailure, code: TestedCode): boolean =>
+export const isOpenOn = (listed: CodeHistory, code: TestedCode): boolean =>
   listed.closed === undefined || (hasFailedOn(listed, code) && !isSameCode(listed.closed.code, code));
 
 /** A trial of an earlier command knows only its commit. */

@@ -17,13 +17,13 @@ import type { CompleteSpec } from '../../trial/spec/schema.ts';
 import { isSameFailure } from '../identity/compare.ts';
 import { planTries } from '../repro/certainty.ts';
 import type { Failure } from './failure.ts';
-import { codeSchema, signatureOf, withFingerprint } from './failure.ts';
+import { codeSchema, describeNamedFailure, signatureOf, withFingerprint } from './failure.ts';
 import type { Listing } from './list.ts';
 import { FailureList } from './list.ts';
 import type { FailureSource } from './source.ts';
 import { findOwner, withRecordedOwner } from './source.ts';
-import { readMeasuredRate, readTrialFailure, saveTrialFailure } from './stored.ts';
-import { hasFailedOn, readTestedCode } from './tested-code.ts';
+import { readListedRate, readTrialFailure, saveTrialFailure } from './stored.ts';
+import { followsFailedCommit, hasFailedOn, readTestedCode } from './tested-code.ts';
 
 export function updateFailureList(
   database: ResultsDatabase,
@@ -47,7 +47,8 @@ export function listTrial(
   { definitions }: WithDefinitions = {},
 ): Listing[] {
   const own = readTrialFailure(database, trial);
-  const failure = own && { ...own, fingerprint: findRepeatedId(database, trial, own) };
+  const isNamed = database.failures.readOfTrial(trial.id) !== null;
+  const failure = own && !isNamed ? { ...own, fingerprint: findRepeatedId(database, trial, own) } : own;
   return database.writeAtomically(() => {
     database.failures.markTrialListed(trial.id);
     if (failure === null) return [];
@@ -80,14 +81,12 @@ function listFailuresOfNights(database: ResultsDatabase): void {
     const examples = occurrences.toReversed().flatMap((occurrence) => rankExamples(occurrence.items));
     const trial = examples.map((item) => database.findTrial(item.trial)).find((row) => row?.outcome === 'violation');
     const { name, headline } = describeFailure({ fingerprint, items });
-    const symptoms = [{ fingerprint, oracle: { violation: 'linearizability', invariant: null } as const }];
-    const record = (trial && readTrialFailure(database, trial)) ?? {
-      symptoms,
-      finding: { name, headline },
-      stages: [],
-    };
+    const record = trial && readTrialFailure(database, trial);
     for (const { run } of occurrences) {
-      const failure = { ...withFingerprint(record, fingerprint), code: codeSchema.parse(run) };
+      const code = codeSchema.parse(run);
+      const failure = record
+        ? { ...withFingerprint(record, fingerprint), code }
+        : describeNamedFailure(fingerprint, { name, headline }, code);
       const stored = { trial: trial?.id ?? null, provenance: trial?.provenance ?? {}, spec: trial?.spec ?? { system } };
       list.add({ ...stored, failure, at: run.startedAt }, { ownerOf: () => findOwner(database.directory, run) });
     }
@@ -95,17 +94,18 @@ function listFailuresOfNights(database: ResultsDatabase): void {
 }
 
 /**
- * Closes the failure whose example has become clean, if its rate is measured and the tries were enough for that.
- * Returns its id if it stays open.
+ * Closes the failure whose example has become clean on later code of its store, if its rate is measured and the tries
+ * were enough for that. Returns its id if it stays open.
  */
 export function closeAfterRepro(database: ResultsDatabase, trial: TrialRow, spec: CompleteSpec, cleanRuns: number) {
   const list = new FailureList(database);
   const code = readTestedCode();
   const listed = list.list().find((one) => one.trial === trial.id && one.owners.length > 0 && !one.closed);
   if (listed === undefined) return null;
-  const rate = readMeasuredRate(database, trial, listed.rate);
-  if (!rate?.same || hasFailedOn(listed, code) || cleanRuns < planTries({ spec, rate }, 'normal').tries)
-    return listed.id;
+  const rate = readListedRate(database, listed);
+  const isSameStore = spec.system === listed.subject.system && spec.options?.node === listed.subject.options?.node;
+  if (!isSameStore || !followsFailedCommit(listed) || hasFailedOn(listed, code)) return listed.id;
+  if (!rate?.same || cleanRuns < planTries({ spec, rate }, 'normal').tries) return listed.id;
   list.addReplay({ failure: listed.id, isGone: true, cleanRuns, sentence: '' }, code);
   return null;
 }

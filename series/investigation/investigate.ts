@@ -169,7 +169,7 @@ function saveBlame(find: Find, database: ResultsDatabase): Find {
   };
 }
 
-function describeStore(spec: CompleteSpec): Sighting['provenance'] {
+export function describeStore(spec: CompleteSpec): Sighting['provenance'] {
   const files = storedFilesOf(spec);
   const systemName = isFileName(spec.system) && systemOf(spec).name;
   return { storeKey: storeKeyOf(spec), ...(files.length > 0 && { files }), ...(systemName && { systemName }) };

@@ -8,6 +8,7 @@ import { join } from 'node:path';
 import { isBundle, readBundle, verifyBundle } from '../../history/bundle/bundle.ts';
 import { because } from '../../history/reasons/reason.ts';
 import {
+  type Fingerprint,
   isCarried,
   NIGHTLY_ITEM_KINDS,
   type NightlyItem,
@@ -22,7 +23,8 @@ import { ordealVersion } from '../../runtime/compiled.ts';
 import { InputError } from '../../trial/input-error.ts';
 import { requireValidVerdict } from '../../trial/stored.ts';
 import type { Failure } from '../failure/failure.ts';
-import { codeSchema, withFingerprint } from '../failure/failure.ts';
+import { codeSchema, describeNamedFailure, withFingerprint } from '../failure/failure.ts';
+import type { Sighting } from '../failure/list.ts';
 import { FailureList } from '../failure/list.ts';
 import { readFailureFile } from '../failure/load.ts';
 import { createCommandSource } from '../failure/source.ts';
@@ -178,16 +180,20 @@ export function importViolations(run: NightlyRun, paths: OutputPaths): NightlyRu
   const stored = new Map<NightlyItem, string | null>();
   const problems: NightlyItem[] = [];
   using database = openResultsDatabase(paths.store, 'write');
+  const list = new FailureList(database);
   const source = createNightlySource(paths.store, run);
+  const isUnlisted = (item: NightlyItem): boolean =>
+    (item.outcome === 'violation' || item.symptoms !== undefined) &&
+    !isCarried(item) &&
+    run.bugs.length === 0 &&
+    ![...stored.keys()].some(({ fingerprint }) => fingerprint?.id === item.fingerprint?.id);
   updateFailureList(database, createCommandSource(paths.store));
   for (const item of new Set([...rankExamples(run.items), ...run.items])) {
     if (item.bundle === null) continue;
     const file = join(paths.out, item.bundle);
-    const isKept = [...stored.keys()].some(({ fingerprint }) => fingerprint?.id === item.fingerprint?.id);
-    const isFailure = item.outcome === 'violation' || item.symptoms !== undefined;
     try {
       const record = isBundle(file) ? null : readFailureFile(file);
-      if (!isFailure || isCarried(item) || isKept || run.bugs.length > 0) {
+      if (!isUnlisted(item)) {
         if (record === null) verifyBundle(file);
       } else if (record !== null) {
         const { spec, ...failure } = record;
@@ -198,7 +204,7 @@ export function importViolations(run: NightlyRun, paths: OutputPaths): NightlyRu
           provenance: { storeKey: item.storeKey ?? null },
           at: item.startedAt ?? run.startedAt,
         };
-        new FailureList(database).add(sighting, source);
+        list.add(sighting, source);
         stored.set(item, null);
       } else {
         const trial = database.getTrial(readBundle(file, database, requireValidVerdict));
@@ -213,8 +219,21 @@ export function importViolations(run: NightlyRun, paths: OutputPaths): NightlyRu
       problems.push(buildBrokenItem(`shard/bundle-${problems.length + 1}`, item.shard, sentence));
     }
   }
+  for (const item of run.items)
+    if (item.bundle !== null && item.fingerprint !== null && isUnlisted(item))
+      list.add(describeLostTrial(list, item, item.fingerprint, run), source);
   const items = run.items.map((item) => ({ ...item, trial: stored.get(item) ?? item.trial }));
   return { ...run, items: [...items, ...problems] };
+}
+
+/** A failure is open even if no bundle of it can be read. One that is in the list already keeps its example. */
+function describeLostTrial(list: FailureList, item: NightlyItem, fingerprint: Fingerprint, run: NightlyRun): Sighting {
+  const code = codeSchema.parse(run);
+  const at = item.startedAt ?? run.startedAt;
+  const known = list.findOwned(fingerprint.id);
+  if (known !== undefined) return { ...list.readSighting({ ...known, code }), at };
+  const failure = describeNamedFailure(fingerprint, item.finding ?? { headline: item.sentence }, code);
+  return { failure, spec: item.system ? { system: item.system } : {}, trial: null, provenance: {}, at };
 }
 
 /** The run has named the failure, also if its bundle has no record. */

@@ -193,8 +193,9 @@ export async function executeNightlyRun(plan: NightlyPlan, options: NightlyRunOp
       };
       const { replay, results } = await run({ ...startItem(`replay/${listed.id}`, show), store: database });
       // Only the merge of all shards is remembered.
-      if (shard === null) rememberReplay(new FailureList(database), listed, replay, code, memory.earlier);
-      record = { ...record, replays: [...(record.replays ?? []), replay] };
+      const counted =
+        shard === null ? rememberReplay(new FailureList(database), listed, replay, record, memory.earlier) : replay;
+      record = { ...record, replays: [...(record.replays ?? []), counted] };
       if (results[0] === undefined) publish();
       else show(results[0].id, results);
     },

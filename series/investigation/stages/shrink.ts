@@ -13,7 +13,7 @@ import { runsSlowly } from '../../slow-trials.ts';
 import type { Stage } from '../find.ts';
 
 /** By the speed of its trials. */
-export const SHRINK_MS = { quick: 20_000, slow: 120_000 };
+const SHRINK_MS = { quick: 20_000, slow: 120_000 };
 
 export const shrink: Stage = async (find, context) => {
   const { spec, failure, trial, run, experiment } = find;

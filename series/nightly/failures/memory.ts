@@ -2,10 +2,12 @@
 
 import { isDeepStrictEqual } from 'node:util';
 import type { ExpectedFailure, NightlyRun, Replay } from '../../../history/store/nightly-run.ts';
+import { isCarried } from '../../../history/store/nightly-run.ts';
 import { openResultsDatabase } from '../../../history/store/results-database.ts';
 import type { TestedCode } from '../../../reports/nightly/failure-history.ts';
 import { isSameCommit } from '../../../reports/nightly/failure-history.ts';
 import type { Config } from '../../../trial/project/config.ts';
+import { codeSchema } from '../../failure/failure.ts';
 import type { ListedFailure } from '../../failure/list.ts';
 import { FailureList } from '../../failure/list.ts';
 import type { FailureSource } from '../../failure/source.ts';
@@ -78,12 +80,23 @@ export function claimOpenFailures(list: FailureList, store: string, run: RunSett
     owners.some((other) => isDeepStrictEqual(other, owner) || (inherits && isOwnerGone(store, other)));
   for (const listed of list.list().filter(isOwn)) {
     const until = run.expected?.find(({ failure }) => failure === listed.id)?.until;
-    if (until !== listed.expectedUntil) list.setExpected(listed, until);
+    if (until === listed.expectedUntil) continue;
+    if (until !== undefined && isOpenOn(listed, code)) separateSymptoms(list, listed, createNightlySource(store, run));
+    list.setExpected(listed, until);
   }
   return list.list().filter((listed) => isOwn(listed) && isOpenOn(listed, code));
 }
 
+/** Only its exact id excuses a symptom. So those that were listed with an expected failure get entries of their own. */
+function separateSymptoms(list: FailureList, listed: ListedFailure, source: FailureSource): void {
+  const symptoms = listed.symptoms.filter(({ isShrunk }) => !isShrunk);
+  if (symptoms.length > 1) list.add(list.readSighting({ ...listed, symptoms }), source);
+}
+
 /**
+ * Returns the replay as it counts. Clean replays prove nothing if the failure has shown elsewhere in the run, or to
+ * another command since `listed` was read.
+ *
  * A run may go back to a commit that was tested before a failure showed, as when an old CI job is started again. That
  * commit may precede the bug, so its clean replays count only for that run.
  */
@@ -91,9 +104,20 @@ export function rememberReplay(
   list: FailureList,
   listed: ListedFailure,
   replay: Replay,
-  code: TestedCode,
+  run: NightlyRun,
   earlier: readonly NightlyRun[],
-): void {
+): Replay {
+  const hasShown =
+    (list.findOwned(listed.id)?.lastSeenAt ?? 0) > listed.lastSeenAt ||
+    run.items.some((item) => item.fingerprint?.id === listed.id && !isCarried(item));
+  if (hasShown && replay.failedRuns === undefined && (replay.isGone || replay.cleanRuns > 0))
+    return {
+      failure: listed.id,
+      isGone: false,
+      cleanRuns: 0,
+      sentence: 'its replays were clean, but it has shown again',
+    };
+  const code = codeSchema.parse(run);
   const isOlderCode =
     !replay.isFailedCode &&
     replay.failedRuns === undefined &&
@@ -101,4 +125,5 @@ export function rememberReplay(
     !isSameCommit(listed.failedCode.at(-1)?.commit ?? null, code.commit);
   if (replay.renamedTo !== undefined) list.remove(listed.id);
   else if (!isOlderCode) list.addReplay(replay, code);
+  return replay;
 }

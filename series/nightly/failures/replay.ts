@@ -21,7 +21,7 @@ import { createExcuseTest } from '../../failure/grouping.ts';
 import type { ListedFailure } from '../../failure/list.ts';
 import { formatUtcDate } from '../../failure/list.ts';
 import { loadListedFailure } from '../../failure/load.ts';
-import { readMeasuredRate } from '../../failure/stored.ts';
+import { readListedRate } from '../../failure/stored.ts';
 import { hasFailedOn } from '../../failure/tested-code.ts';
 import { isSameFailure, isWrongAnswer } from '../../identity/compare.ts';
 import { sumRates } from '../../repro/certainty.ts';
@@ -94,7 +94,7 @@ async function replayExample(
 ): Promise<FailureReplayResult> {
   const { store: database, runner, budgetMs, isFailedCode } = context;
   const trial = database.findTrial(listed.trial);
-  const rate = trial ? readMeasuredRate(database, trial, listed.rate) : listed.rate;
+  const rate = readListedRate(database, listed);
   const cleanBefore = isFailedCode ? 0 : listed.cleanRuns;
   const plan = { ...planClosing(spec, rate), cleanBefore };
   const common = { failure: listed.id, isGone: false, isFailedCode };

@@ -11,10 +11,13 @@ import { abortAfter } from '../../../runtime/abort-after.ts';
 import { pluralize } from '../../../runtime/text.ts';
 import type { WithDefinitions } from '../../../trial/spec/definitions.ts';
 import { parseStoredSpec } from '../../../trial/stored.ts';
+import { describeNamedFailure } from '../../failure/failure.ts';
+import { FailureList } from '../../failure/list.ts';
+import { readTestedCode } from '../../failure/tested-code.ts';
 import type { Hunt } from '../../hunt/hunt.ts';
 import type { SeedExecutor } from '../../hunt/seed-executor.ts';
 import { importTrialBundle } from '../../import-bundle.ts';
-import { reportFind } from '../../investigation/investigate.ts';
+import { describeStore, reportFind } from '../../investigation/investigate.ts';
 import { createQueueExecutor, scenariosOf, usesExistingCluster } from '../../queue/hunt.ts';
 import { decodePayload } from '../../queue/payload.ts';
 import { Sender, type SenderOptions } from '../../queue/sender.ts';
@@ -100,11 +103,25 @@ export async function queueNightlyRun(
 }
 
 /** Stores a failed trial and renders its report here, so that no page or path comes from a worker. */
-function importWorkerResult(item: PlanItem, payload: unknown, options: ItemOptions & WithDefinitions): ItemResult[] {
+export function importWorkerResult(
+  item: PlanItem,
+  payload: unknown,
+  options: Pick<ItemOptions, 'paths' | 'source'> & WithDefinitions,
+): ItemResult[] {
   const { packed, ...result } = decodePayload('result', payload, resultSchema);
   if (result.id !== item.id) throw new Error('the result belongs to another item');
-  if (packed === undefined) return [{ ...result, trial: null, report: null, bundle: null }];
   using store = openResultsDatabase(options.paths.store, 'write');
+  if (packed === undefined) {
+    const { outcome, fingerprint, sentence: headline, seed } = result;
+    // Its record was too large to send.
+    if (item.kind === 'trial' && fingerprint !== null && (outcome === 'violation' || fingerprint.standsAlone)) {
+      const spec = { ...item.spec, seed: seed ?? item.spec.seed };
+      const failure = describeNamedFailure(fingerprint, { headline }, readTestedCode());
+      const sighting = { failure, spec, trial: null, provenance: describeStore(spec), at: Date.now() };
+      new FailureList(store).add(sighting, options.source);
+    }
+    return [{ ...result, trial: null, report: null, bundle: null }];
+  }
   const context = { ...options, store };
   const trial = importTrialBundle(store, packed, options);
   const spec = parseStoredSpec({ ...store.getTrial(trial.id), definitions: options.definitions });

@@ -58,8 +58,7 @@ async function playNights(nights: readonly Night[], failedCode = FAILED, earlier
     const replays = open.map((listed) => {
       const usual = { failure: listed.id, isGone: false, cleanRuns: 0, isFailedCode: hasFailedOn(listed, code) };
       const replay = { ...usual, sentence: 'as scripted', ...result };
-      rememberReplay(list, listed, replay, code, earlier);
-      return replay;
+      return rememberReplay(list, listed, replay, buildNightlyRun(1, [], code), earlier);
     });
     const run = buildNightlyRun(runs.length + 1, [buildItem()], { ...code, replays, expected });
     const carried = exportCarriedItems(carryOpenFailures(run, open), { store, paths });

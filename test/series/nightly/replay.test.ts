@@ -64,7 +64,7 @@ it('a failure without a rate is gone after 102 clean runs, which add up over nig
     isGone: true,
     cleanRuns: 15,
     storedTrials: 1,
-    sentence: expect.stringMatching(/^102 clean replays .* 1 run of 34; no rerun had shown how often it fails/),
+    sentence: '102 clean replays',
   });
 });
 
