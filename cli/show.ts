@@ -36,15 +36,16 @@ interface ShowFlags {
 export function createShowCommand(setExitCode: (exitCode: number) => void): Command {
   return new Command('show')
     .description('list the trials in the results folder, newest first, and its open failures; or print one trial')
-    .argument('[trial]', 'name of a trial, a unique part of it, or "latest"')
+    .argument('[trial]', 'name of a trial, a unique part of it, "latest", or the id of a failure')
     .option('--store <dir>', 'the results folder', DEFAULT_RESULTS_FOLDER)
     .option('--limit <n>', 'how many trials to list', parseIntegerFlag, 30)
     .option('--operations', "print the trial's operations, one JSON object per line")
     .option('--json', 'one JSON object per trial')
     .action((reference: string | undefined, flags: ShowFlags) => {
       using database = openResultsDatabase(flags.store, 'read');
+      const listed = new FailureList(database).list().findLast(({ id }) => id === reference);
       if (reference === undefined) printTrialList(database, flags);
-      else printTrialDetails(database, database.getTrial(reference), flags);
+      else printTrialDetails(database, database.getTrial(listed?.trial ?? reference), flags);
       setExitCode(0);
     });
 }
@@ -59,10 +60,11 @@ function printTrialList(database: ResultsDatabase, flags: ShowFlags): void {
 function formatOpenFailures(database: ResultsDatabase, { store }: ShowFlags): string {
   const lines = new FailureList(database).list().flatMap((listed) => {
     const state = stateOf(listed);
-    if (state !== 'open' && state !== 'expected') return [];
+    if (state === 'closed') return [];
     const { id, fingerprint, firstSeenAt } = listed;
     const again = formatNextStep('found', id, ...buildStoreArgs(store));
-    return `${state.padEnd(10)} ${escapeToOneLine(failureTitle(fingerprint))}, since ${formatUtcDate(firstSeenAt)}: ${again}\n`;
+    const note = state === 'by hand' ? ', with settings that nightly runs do not test' : '';
+    return `${state.padEnd(10)} ${escapeToOneLine(failureTitle(fingerprint))}, since ${formatUtcDate(firstSeenAt)}${note}: ${again}\n`;
   });
   return lines.length === 0 ? '' : `\n${lines.join('')}`;
 }

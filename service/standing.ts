@@ -36,7 +36,13 @@ export function listStandings({ parts }: TrialService, failures = indexFailures(
     .listRecent()
     .filter((run) => !isRunning(run))
     .reverse();
-  for (const run of runs) {
+  // A system that has left a configuration, or has another name by now, must not keep its last outcome for ever.
+  const isReplaced = (run: NightlyRun): boolean =>
+    runs.some(
+      (later) =>
+        later.startedAt > (run.endedAt ?? run.startedAt) && systemsOf(later).length > 0 && hasSameSettings(later, run),
+    );
+  for (const run of runs.filter((one) => !isReplaced(one))) {
     const systems = systemsOf(run);
     // A nightly run that tested no system counts only while it is the latest.
     for (const system of systems.length === 0 && standings.size === 0 ? [null] : systems)
@@ -56,6 +62,9 @@ export function listStandings({ parts }: TrialService, failures = indexFailures(
   }
   return [...standings.values()];
 }
+
+const hasSameSettings = (a: NightlyRun, b: NightlyRun): boolean =>
+  a.config !== null && (['config', 'system', 'node'] as const).every((setting) => a[setting] === b[setting]);
 
 /** A run replaces only those that had ended when it began. Overlapping runs must not hide each other's failures. */
 function selectWorstOverlapping(system: string | null, latest: NightlyRun, runs: readonly NightlyRun[]): Standing {

@@ -286,7 +286,7 @@ async function reproduceRecord(
     return exitCodeOf('broken');
   }
   const oracle = entry?.oracle ?? oracleOf(parseStoredVerdict(trial));
-  const title = entry ? "the entry's failure" : (listedTitle(database, trial) ?? 'no failure');
+  const title = entry ? 'the recorded failure' : (listedTitle(database, trial) ?? 'no failure');
   if (flags.world !== undefined && flags.world !== trial.world)
     return reproduceInOtherWorld(flags.world, { store: database, trial, oracle, title, flags });
   const failure = entry ?? (oracle && readRecordedFailure(database, trial));

@@ -29,7 +29,7 @@ export interface FailureOutline extends FailureText {
 
 /** Failures that began in the same commits. They often have one cause, so they share one command. */
 export interface GroupOutline {
-  /** "New since COMMIT: 3 failures began in 5 commits". Without commits, it only ends an earlier group. */
+  /** "New since COMMIT: 3 failures and 5 commits". Without commits, it only ends an earlier group. */
   readonly heading: string | null;
   /** Newest first, each with its hash and title. */
   readonly commits: readonly { readonly commit: string; readonly title: string }[];
@@ -55,11 +55,11 @@ export function outlineFailureGroups({ run, failures }: NightlyPage, out = DEFAU
     const ends = findEnds(group[0]?.range ?? null);
     const log = run.commitLogs?.find(({ from, to }) => from === ends?.from && to === ends.to);
     const { count = 0, commits = [] } = log ?? {};
-    const where = log ? `in ${pluralize(count, 'commit')}` : `in the commits up to ${ends?.to}`;
+    const where = log ? pluralize(count, 'commit') : `the commits up to ${ends?.to}`;
     const otherHeading = findEnds(listed[index - 1]?.[0]?.range ?? null) && 'Other failures';
-    const since = group.every(isNew) ? 'New since' : 'Failing after';
+    const since = group.every(isNew) ? 'New since' : 'Since';
     return {
-      heading: ends ? `${since} ${ends.from}: ${pluralize(group.length, 'failure')} began ${where}` : otherHeading,
+      heading: ends ? `${since} ${ends.from}: ${pluralize(group.length, 'failure')} and ${where}` : otherHeading,
       commits: commits.map(({ commit, title }) => ({ commit, title: truncate(title, TITLE_CHARS_MAX) })),
       unlisted: count - commits.length,
       bisect: group.map((failure) => buildBisectCommand(failure, out)).find(Boolean) ?? null,

@@ -69,7 +69,7 @@ export async function checkEntry(
       const labels = { other: 0, at: Date.now(), commit: null, oracle: describeOracle(entry.oracle) };
       saveReproCount(store().directory, checked.trial.id, { ...entry.rate, ...labels });
     }
-    const result = answer === 'recurs' ? 'fails again' : 'fails in another way';
+    const result = answer === 'recurs' ? 'fails again' : 'shows another failure than the one that it guards against';
     const headline = `${name} ${result}, in ${stage}, seed ${decisiveRun?.seed}`;
     return {
       ...checked,

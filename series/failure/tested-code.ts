@@ -69,6 +69,9 @@ export function hasFailedOn({ failedCode, latestCode }: CodeHistory, code: Teste
 export const followsFailedCommit = ({ code: { commit } }: CodeHistory): boolean =>
   commit === null || isAncestor(projectRoot(), commit.replace(/-dirty$/, ''), 'HEAD');
 
+export const precedesFailedCommit = ({ code: failed }: CodeHistory, { commit }: TestedCode): boolean =>
+  isCommit(commit) && isCommit(failed.commit) && isAncestor(projectRoot(), commit, failed.commit);
+
 /** A closed failure is open again for a run that goes back to the code that failed. */
 export const isOpenOn = (listed: CodeHistory, code: TestedCode): boolean =>
   listed.closed === undefined || (hasFailedOn(listed, code) && !isSameCode(listed.closed.code, code));

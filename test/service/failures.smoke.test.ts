@@ -106,7 +106,7 @@ it('every page gives a failure the state that the list has today', async () => {
       expect({ path, states }).toEqual({ path, states: new Set([state]) });
     }
     for (const path of ['/failures', '/nights/2026-11-01']) expect((await get(path)).groups).toMatchObject([{ state }]);
-    expect((await page('/')).includes('Closed:')).toBe(state === 'closed');
+    expect((await page('/')).includes('Fixed:')).toBe(state === 'closed');
   };
   list.setExpected({ scope: '', id }, '9999-01-01');
   await expectState('expected');

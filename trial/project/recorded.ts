@@ -18,7 +18,7 @@ import { InputError } from '../input-error.ts';
 import { chooseDate } from '../spec/date.ts';
 import { FILE_ROLES, type FileRole, filesOf, modelOf, type WithDefinitions } from '../spec/definitions.ts';
 import { parseExpectations } from '../spec/expect.ts';
-import { findUntrustedOptions, findUntrustedVariables } from '../spec/option-choices.ts';
+import { findUntrustedOptions, findUntrustedVariables, listOptionChoices } from '../spec/option-choices.ts';
 import { isPresent, isUserFile, resolveUserFile, withFile } from '../spec/user-files.ts';
 import type { TrialToJudge } from '../verdict/stored-judging.ts';
 import type { SettingsLayer } from './layers.ts';
@@ -90,6 +90,13 @@ export async function loadTrial<Trial extends RecordedSpec>(
       return locations.find((location) => isPresent(role, location));
     },
   );
+  const removed = listRemovedOptions(loadedSpec, flags);
+  if (removed.length > 0) {
+    // An option may only have been renamed, so the project's settings take its place.
+    const options = { ...project.config.set, ...loadedSpec.options };
+    const unknown = listRemovedOptions({ ...loadedSpec, options }, flags);
+    loadedSpec.options = Object.fromEntries(Object.entries(options).filter(([name]) => !unknown.includes(name)));
+  }
   const { definitions, ...spec } = loadedSpec;
   const isSystemFromBundle = files.some((file) => file.role === 'system' && file.path === undefined);
   if (isSystemFromBundle) requireTrustedOptions('the bundle', findUntrustedOptions, loadedSpec, project, flags);
@@ -103,6 +110,10 @@ export async function loadTrial<Trial extends RecordedSpec>(
     ...Object.entries(flags.set ?? {})
       .filter(([name, value]) => String(value) !== String(recorded.options?.[name]))
       .map(([name]) => ({ of: 'option' as const, text: `the option ${name} differs from the recorded one` })),
+    ...removed.map((name) => ({
+      of: 'system' as const,
+      text: `the system ${spec.system} has no option ${name}, so the recorded one is set aside`,
+    })),
   ];
   if (spec.date !== recorded.date)
     changes.push({ of: 'date', text: `the date ${spec.date} replaces the recorded one` });
@@ -116,6 +127,13 @@ export async function loadTrial<Trial extends RecordedSpec>(
   const { system = trial.system, workload = trial.workload } = spec;
   const renamed = isImported ? {} : { system, workload, spec: spec as Json };
   return { trial: { ...trial, ...renamed, definitions, replaced }, changes };
+}
+
+/** The recorded options that the system no longer has. One that a flag gives is refused instead. */
+function listRemovedOptions(spec: NamedSpec, { set = {} }: ProjectFlags): string[] {
+  if (!isUserFile('system', spec.system ?? '')) return [];
+  const known = [...listOptionChoices(spec).map(({ name }) => name), ...Object.keys(set)];
+  return Object.keys(spec.options ?? {}).filter((name) => !known.includes(name) && !name.startsWith('env.'));
 }
 
 /**

@@ -166,7 +166,7 @@ function describeHunt(
       ? `${formatDuration(tally.virtualNs)} ${traitsOf(parts.main).hasRealTime ? 'on processes' : 'of virtual time'}`
       : `${tally.onProcesses} of them on processes and the others simulated`;
   const violations = [
-    ...(counts.new > 0 ? [`${pluralize(counts.new, 'violation')}, listed separately`] : []),
+    ...(counts.new > 0 ? [`${pluralize(counts.new, 'trial')} with a new failure`] : []),
     ...(counts.known > 0 ? [`${pluralize(counts.known, 'trial')} with a known failure`] : []),
   ];
   const found = violations.join(', and ') || 'no violation';

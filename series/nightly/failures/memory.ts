@@ -12,7 +12,7 @@ import type { ListedFailure } from '../../failure/list.ts';
 import { FailureList } from '../../failure/list.ts';
 import type { FailureSource } from '../../failure/source.ts';
 import { createCommandSource, findOwner, isConfigured, isOwnerGone } from '../../failure/source.ts';
-import { isOpenOn } from '../../failure/tested-code.ts';
+import { isOpenOn, precedesFailedCommit } from '../../failure/tested-code.ts';
 import { updateFailureList } from '../../failure/update-list.ts';
 import type { NightlyPlan, Shard } from '../plan.ts';
 import { storeKeyOfItem } from '../plan-item.ts';
@@ -121,7 +121,8 @@ export function rememberReplay(
   const isOlderCode =
     !replay.isFailedCode &&
     replay.failedRuns === undefined &&
-    earlier.some(({ commit, startedAt }) => isSameCommit(commit, code.commit) && startedAt < listed.lastSeenAt) &&
+    (precedesFailedCommit(listed, code) ||
+      earlier.some(({ commit, startedAt }) => isSameCommit(commit, code.commit) && startedAt < listed.lastSeenAt)) &&
     !isSameCommit(listed.failedCode.at(-1)?.commit ?? null, code.commit);
   if (replay.renamedTo !== undefined) list.remove(listed.id);
   else if (!isOlderCode) list.addReplay(replay, code);

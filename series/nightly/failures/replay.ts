@@ -141,7 +141,12 @@ async function replayExample(
   );
   if (decisiveRun !== undefined && isFailure(decisiveRun)) {
     const isViolation = listed.fingerprint.outcome === 'violation';
-    const isSame = isViolation ? answer === 'recurs' : outcome !== 'violation';
+    // Ids hash the store's name, and the symptom of a crash has the names of its files.
+    const isRenamed =
+      listed.fingerprint.isProvisional || (listed.provenance.storeKey ?? storeKeyOf(spec)) !== storeKeyOf(spec);
+    const isMovedCrash =
+      isRenamed && isCrash && stage === 'the recorded trial' && decisiveRun.oracle?.violation === 'crash';
+    const isSame = isViolation ? answer === 'recurs' || isMovedCrash : outcome !== 'violation';
     // A simulation that fails as it was recorded says nothing about how often the bug shows.
     const isSample = isSame && !(isDeterministic && (stage === 'the recorded trial' || stage === 'the original trial'));
     const failedRuns = isSample
@@ -152,9 +157,6 @@ async function replayExample(
       rate ?? NO_RUNS,
       { same: failedRuns, tries: failedRuns + cleanRuns + (isSample ? cleanBefore : 0) },
     ]);
-    // Ids hash the store's name.
-    const isRenamed =
-      listed.fingerprint.isProvisional || (listed.provenance.storeKey ?? storeKeyOf(spec)) !== storeKeyOf(spec);
     const repeats = {
       finding: listed.finding,
       ...(!isRenamed && { fingerprint: listed.fingerprint }),
@@ -179,7 +181,9 @@ async function replayExample(
       const passes = Math.min(recorded.tries - recorded.same - recorded.other, repeatsMissing);
       if (passes > 0) return leaveOpen(passes, 'the others showed an expected failure', results);
     }
-    const renamedTo = isSame && isRenamed && !ids.includes(listed.id) ? ids[0] : undefined;
+    // A kill or the budget may have ended its investigation before its id was final.
+    const isUnfinished = !listed.stages.includes(isDeterministic ? 'blame' : 'record');
+    const renamedTo = isSame && (isRenamed || isUnfinished) && !ids.includes(listed.id) ? ids[0] : undefined;
     const failed = isSame ? 'its replay failed' : 'its replay failed in another way';
     const sentence = ids.includes(listed.id) || renamedTo ? failed : `${failed}, as ${ids.join(', ')}`;
     const counts = isSame ? { cleanRuns, failedRuns } : { cleanRuns: 0 };

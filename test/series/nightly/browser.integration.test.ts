@@ -97,7 +97,7 @@ describe.skipIf(lacks('chromium'))('the page of a night in a browser', () => {
   it('opens with the commits since the last pass, and one command', async () => {
     const { page } = await tab.load(writeResults(), { width: 375 });
     const group = page.locator('.failure-group').first();
-    expect(await group.locator('h2').first().textContent()).toMatch(/^New since a+: 1 failure began in 120 commits$/);
+    expect(await group.locator('h2').first().textContent()).toMatch(/^New since a+: 1 failure and 120 commits$/);
     expect(await group.locator('.commits li:visible').count()).toBe(12);
     expect(await group.locator('.commits li').first().textContent()).toBe('100000000000 <b>');
     expect(await group.locator('.command:visible code').allTextContents()).toEqual([

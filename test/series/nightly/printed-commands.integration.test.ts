@@ -53,7 +53,7 @@ it.skipIf(lacks('git', 'chromium', 'bash'))(
     commit('guilty');
     commit('later');
     const terminal = await ordeal('nightly --config .github/ordeal.yaml --seed-of 2026-11-21 --verbose', 1);
-    expect(terminal).toMatch(/New since \w{12}: 1 failure began in 2 commits\n +\w{12} later\n +\w{12} guilty\n/);
+    expect(terminal).toMatch(/New since \w{12}: 1 failure and 2 commits\n +\w{12} later\n +\w{12} guilty\n/);
 
     const results = join(project, 'ordeal-nightly');
     const clone = scratchDirectory();

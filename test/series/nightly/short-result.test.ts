@@ -147,13 +147,13 @@ describe('failures that began in the same commits', () => {
   it.each([inTerminal, renderSummary, renderIndex])('stand together below them, new and exact first: %#', (show) => {
     const text = show(page).replace(/<[^>]*>/g, '');
     const expectedOrder = [
-      'New since bb: 2 failures began in 2 commits',
+      'New since bb: 2 failures and 2 commits',
       'Batch reads',
       'Fix a typo',
       'exact.ordeal --bisect-from bb',
       exact.fingerprint.id,
       flaky.fingerprint.id,
-      'Failing after aa: 1 failure began in the commits up to bb',
+      'Since aa: 1 failure and the commits up to bb',
       'old.ordeal --bisect-from aa',
       old.fingerprint.id,
     ];
