@@ -43,6 +43,8 @@ import { buildTrialFlags } from './next-step.ts';
 
 const FILES_MAX = 20;
 const HOW_TO_FETCH = 'run "git fetch", with --unshallow in a shallow clone';
+/** Git sets these for hooks and aliases. They would point commands in the worktree at the clone's HEAD and index. */
+const REPOSITORY_VARIABLES = ['GIT_DIR', 'GIT_WORK_TREE', 'GIT_INDEX_FILE'];
 
 /** The failure to follow. */
 interface Subject {
@@ -55,6 +57,7 @@ interface Subject {
 
 /** `reference` is `typed` after unpacking. */
 export async function findFirstBadCommit(typed: string, reference: string, from: string, flags: BisectFlags) {
+  for (const name of REPOSITORY_VARIABLES) delete process.env[name];
   const { root, file } = openProject(flags.config);
   const top = tryGit(root, 'rev-parse', '--show-toplevel');
   if (top === null) throw new InputError(`--bisect-from: ${root} is not in a git repository`);

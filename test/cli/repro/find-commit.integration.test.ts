@@ -1,4 +1,4 @@
-import { execFileSync, spawn } from 'node:child_process';
+import { execFileSync, spawn, spawnSync } from 'node:child_process';
 import { once } from 'node:events';
 import { existsSync, mkdirSync, readdirSync, rmSync, statSync, symlinkSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -59,6 +59,16 @@ describe.skipIf(lacks('git', 'bash'))('repro --bisect-from', () => {
     const text = await shellIn(join(cwd, 'docs'))(`repro latest --store ../ordeal-data --bisect-from good ${QUICK}`, 0);
     expect(text).toMatch(/is the first bad commit: guilty\n {2}failure \w{12}, .*changed solo\.mjs\n.*git show/s);
     expect(listFiles(cwd)).toEqual(before);
+  });
+
+  it('changes nothing if it is started by a hook, whose variables name the clone', async () => {
+    const { cwd } = await recordFailure({ good: '', guilty: INVENTS });
+    const before = listFiles(cwd);
+    const env = { ...process.env, GIT_DIR: join(cwd, '.git'), GIT_INDEX_FILE: join(cwd, '.git/index') };
+    const args = [COMMAND, 'repro', 'latest', '--bisect-from', 'good', ...QUICK.split(' ')];
+    const { stdout } = spawnSync(process.execPath, args, { cwd, env, encoding: 'utf8' });
+    expect(listFiles(cwd)).toEqual(before);
+    expect(stdout).toContain('is the first bad commit: guilty');
   });
 
   it('takes the id of a failure, also once its trial is gone', async () => {
