@@ -24,8 +24,10 @@ export interface Missing {
 
 /** By the reason why a method was not called. */
 const METHOD_REMEDIES: { readonly [reason: string]: string } = {
-  'deletes are off': 'a hunt deletes keys, unless it has --no-deletes',
-  'the client lacks it': 'give the client those that the store has',
+  'deletes are off': 'to test deletes, run `ordeal hunt` without --no-deletes',
+  'the client lacks it': 'add the missing methods to the client, if the store has them',
+  'the model may not know delete': 'to test deletes, use a built-in model that has them',
+  'the workload sent no delete': 'make the workload delete keys',
 };
 
 export const GAPS = {
@@ -95,7 +97,7 @@ export const GAPS = {
   methods: ({ list, reasons }: Missing) => [
     `untested methods: ${list}`,
     [
-      ...new Set(reasons.map((why) => METHOD_REMEDIES[why] ?? 'test longer, or with a --workload that calls them')),
+      ...new Set(reasons.map((why) => METHOD_REMEDIES[why] ?? 'test longer, or choose a --workload that calls them')),
     ].join('; '),
   ],
   'no-overlap': () => ['hardly any operations overlapped', 'raise --rate or --clients'],

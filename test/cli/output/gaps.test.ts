@@ -17,10 +17,20 @@ it('a pass shows its three most important gaps, each with what to do', () => {
     'PASS',
     '  gaps    No failover was seen. Test with kill or partition; to require a failover, set majorityServes: true.',
     '          Untested faults: kill, power (unsynced data was not dropped). Add them to the faults, or test longer.',
-    '          Untested methods: cas. Give the client those that the store has, and test longer or with a --workload that calls them.',
+    '          Untested methods: cas. Test longer, or choose a --workload that calls them.',
     '          (2 more with --verbose)',
     '',
   ]);
+});
+
+it('the remedy for an untested method fits its reason', () => {
+  const methods = expecting('methods', [
+    ['delete', 'deletes are off'],
+    ['cas', 'the client lacks it'],
+  ]);
+  expect(formatResult({ headline: 'PASS', gaps: [methods] }, {})).toContain(
+    'To test deletes, run `ordeal hunt` without --no-deletes; add the missing methods to the client, if the store has them.',
+  );
 });
 
 it('--verbose and a fold of the page have the rest', () => {

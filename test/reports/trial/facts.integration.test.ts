@@ -170,7 +170,7 @@ describe.skipIf(lacks('chromium'))('a report', () => {
   it('suggests a hunt after a pass, which also deletes keys', async () => {
     const { page } = await open('pass');
     expect(await textIn(page, '.repeat code')).toMatch(/ordeal hunt --world simulator$/);
-    expect(await page.locator('header').textContent()).toContain('A hunt deletes keys');
+    expect(await page.locator('header').textContent()).toContain('To test deletes, run');
   });
 
   it('gives a copy button its own name back', async () => {
