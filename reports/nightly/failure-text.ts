@@ -40,8 +40,7 @@ export function describeFailure({ fingerprint, items }: FailedItems): FailureTex
     name,
     headline: truncate(headline, HEADLINE_CHARS_MAX),
     title: hasMessage(fingerprint) ? failureTitle(fingerprint) : formatTitle({ ...parts, name }),
-    // Two steps are only the start and the anomaly, which the headline tells.
-    steps: finding?.steps && finding.steps.length > 2 ? finding.steps : [],
+    steps: finding?.steps ?? [],
   };
 }
 

@@ -62,14 +62,16 @@ export function formatScriptSteps(data: TrialData, max = Infinity): readonly str
   return formatSteps(steps, script.until, max);
 }
 
-/** For a trial whose calls are not scripted: its faults, up to the anomaly in its picture. */
+/** For a trial whose calls are not scripted: its faults, up to the anomaly in its picture. Empty without any. */
 export function formatFaultSteps(data: TrialData): readonly string[] {
   const { primary } = diagnose(data);
   const until = findAnomalyEndNs(primary ? [primary] : [], data.operations);
+  const faults = listStruckPeriods(data).flatMap((period) => describeFault(period, data));
+  if (!faults.some(({ at }) => at <= until)) return [];
   const clients = readSpecSettings(data.trial.spec)?.clients;
   const steps = [
     describeStart(data, typeof clients === 'number' ? `, and then ${pluralize(clients, 'client')}` : ''),
-    ...listStruckPeriods(data).flatMap((period) => describeFault(period, data)),
+    ...faults,
     ...(primary ? [{ at: until, text: 'the anomaly shows' }] : []),
   ];
   return formatSteps(steps, until, FAULT_STEPS_MAX);

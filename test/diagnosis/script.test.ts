@@ -135,6 +135,11 @@ it('the steps of a trial without a script tell when its node was really down, an
   ]);
 });
 
+it('a trial without a script has no steps if no fault came before the anomaly', async () => {
+  const operations = [operation(1, 'write', 1), read(11, null)];
+  expect(formatFaultSteps(await trialWith({ operations, faults: [fault('pause', 15, 16)] }))).toEqual([]);
+});
+
 it('of many faults, the steps spell out those nearest to the anomaly', async () => {
   const faults = Array.from({ length: 15 }, (_, index) => fault('pause', index + 2, index + 2.25));
   const steps = formatFaultSteps(await trialWith({ operations: [operation(1, 'write', 1), read(18, null)], faults }));

@@ -58,7 +58,8 @@ function renderScenario(data: TrialData): Markup | null {
   const { scenario } = data.trial.provenance;
   if (typeof scenario !== 'string') return null;
   const steps = formatFaultSteps(data).map((step) => html`<li>${step}</li>`);
-  return html`<div class="scenario"><p><strong>To reproduce:</strong> ${truncate(scenario, 1500)}</p><ol>${steps}</ol></div>`;
+  const list = steps.length === 0 ? null : html`<ol>${steps}</ol>`;
+  return html`<div class="scenario"><p><strong>To reproduce:</strong> ${truncate(scenario, 1500)}</p>${list}</div>`;
 }
 
 /** Renders reasons to doubt a violation: signs that the history or the setup is at fault, and not the system. */

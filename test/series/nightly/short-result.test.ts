@@ -131,9 +131,8 @@ describe('failures that began in the same commits', () => {
     again: `npx ordeal repro bundles/${name}.ordeal`,
     ...change,
   });
-  const steps = ['1. start the nodes', '2. the anomaly shows'];
   const old = buildViolation('Duplicate', '4', bundled('old', { isExact: true }));
-  const flaky = buildViolation('Stale read', '5', bundled('flaky', { finding: { headline: 'Stale.', steps } }));
+  const flaky = buildViolation('Stale read', '5', bundled('flaky', { finding: { headline: 'Stale.' } }));
   const exact = buildViolation('Early timer', '6', bundled('exact', { isExact: true }));
   const commits = ['Batch reads', 'Fix a typo'].map((title, index) => ({ commit: `c${index}`, title }));
   const page = buildNightlyPage(
@@ -159,7 +158,6 @@ describe('failures that began in the same commits', () => {
     ];
     expect(text).toMatch(new RegExp(expectedOrder.join('.*'), 's'));
     expect(text.match(/--bisect-from/g)).toHaveLength(2);
-    expect(text).not.toContain('the anomaly shows');
   });
 });
 
