@@ -43,7 +43,7 @@ const OPENING: readonly Asked[] = [
   ask('logs latest --events --json --store imported', countDatagrams),
   ask(`report ${SCRIPT} --store store`, (_, folder) => written(folder, `store/reports/${SCRIPT}.html`) === 'written'),
   ask('logs script.ordeal --events --stacks --verbose --text 7310001 --json', digestEvents),
-  ask('logs night --events --json', digestEvents),
+  ask('logs night/bundles/trial-late-register-power-1n-s635416696.ordeal --events --json', digestEvents),
   ask(`check --config /dev/null --json ${HISTORIES.join(' ')}`, (out) =>
     records<Row>(out).map(({ file, model, outcome }) => `${file} ${model} ${outcome}`),
   ),

@@ -18,7 +18,8 @@ export const FORMAT: Format = {
     SHOW_IMPORTED,
     ask(
       'merge night --out merged --json --store store',
-      fields('outcome', 'failures.length', 'failures.0.id', 'failures.0.new', 'failures.1.id', 'failures.1.new'),
+      // The new failure now comes first.
+      fields('outcome', 'failures.length', 'failures.1.id', 'failures.1.new', 'failures.0.id', 'failures.0.new'),
     ),
   ],
   running: [ask('run --config /dev/null --spec disk.json --json --quiet', outcome)],
