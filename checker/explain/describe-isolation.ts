@@ -20,13 +20,15 @@ import {
   type StepReference,
 } from '../isolation/src/index.ts';
 import { shortJson, stripColon } from '../models/history-model.ts';
+import { isRead } from '../transactions/steps.ts';
 import type { IsolationVerdict } from '../verdict.ts';
 
 /** Looks up an example's operation by its index. */
 export type OperationAt = (index: number) => Operation | undefined;
 
-/** The maximum number of a cycle's edges that a sentence describes; the rest are only counted. */
+/** The maximum number of a cycle's edges, or transactions, that a sentence describes; the rest are only counted. */
 const DESCRIBED_EDGES_MAX = 4;
+const DESCRIBED_STEPS_MAX = 4;
 /** The maximum number of transactions outside a cycle that a sentence names. */
 const NAMED_TRANSACTIONS_MAX = 2;
 /** How many list elements to show on each side of the relevant one. */
@@ -222,7 +224,7 @@ const findReadBefore = ({ transaction, step }: StepReference, operationAt: Opera
   const operation = operationAt(transaction);
   const all = operation === undefined ? [] : stepsOf(operation);
   const key = JSON.stringify(all[step]?.[1]);
-  const read = all.findIndex(([f, readKey]) => stripColon(String(f)) === 'r' && JSON.stringify(readKey) === key);
+  const read = all.findIndex((other) => isRead(other) && JSON.stringify(other[1]) === key);
   return read < 0 || read > step ? [] : [{ transaction, step: read }];
 };
 
@@ -362,7 +364,7 @@ class ExampleDescriber {
       case 'G1b':
         return `${who} saw ${other} to ${keyName}, but not what the same transaction wrote there later`;
       case 'future-read':
-        return `${who} read ${keyName} = ${formatList(value)}, which its own transaction wrote only later`;
+        return `${who} read ${shortJson(value)} in ${keyName}, which its own transaction wrote only later`;
       case 'internal': {
         const read = `${who} read ${keyName} = ${formatList(value)}`;
         if (second === undefined) return `${read}, but had just found something else`;
@@ -377,10 +379,27 @@ class ExampleDescriber {
           .map((step) => shortJson(this.step(step)[2] ?? null))
           .join(' and ')}), each without the other's change`;
       case 'no-order':
-        return 'no order of these transactions explains their reads';
+        return this.describeNoOrder(steps);
       default:
         return 'transactions contradict each other';
     }
+  }
+
+  /** Tells each transaction's steps on the keys that conflict. */
+  private describeNoOrder(steps: readonly StepReference[]): string {
+    const describeStep = (step: StepReference): string => {
+      const [, key, value = null] = this.step(step);
+      return `${this.isRead(step) ? 'read' : 'wrote'} ${formatKey(key)} = ${formatList(value)}`;
+    };
+    // Nobody knows what an unanswered transaction read.
+    const known = steps.filter((step) => !this.isRead(step) || this.operationAt(step.transaction)?.outcome === 'ok');
+    const transactions = [...Map.groupBy(known, ({ transaction }) => transaction)];
+    const told = transactions.slice(0, DESCRIBED_EDGES_MAX).map(([transaction, own]) => {
+      const shown = own.slice(0, DESCRIBED_STEPS_MAX).map(describeStep);
+      return `${this.nameOf(transaction)} ${shown.join(', ')}${own.length > shown.length ? ', …' : ''}`;
+    });
+    const rest = transactions.length - told.length;
+    return `no order explains these transactions: ${told.join('; ')}${rest > 0 ? `; and ${rest} more` : ''}`;
   }
 
   /** Names a transaction, as in "process 3's transaction", without doubling the word "transaction". */
@@ -399,7 +418,7 @@ class ExampleDescriber {
   }
 
   private isRead(step: StepReference): boolean {
-    return stripColon(String(this.step(step)[0])) === 'r';
+    return isRead(this.step(step));
   }
 
   private isAppend(step: StepReference): boolean {
