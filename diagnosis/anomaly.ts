@@ -32,7 +32,7 @@ export function buildAnomalyDiagnosis(
   const fate =
     history && witnesses && mayShowLoss(anomaly) ? decideFate(history, anomaly, witnesses, core) : UNKNOWN_FATE;
   const wronglyAnswered = witnesses?.impossible ?? findInAnomaly(record, anomaly, anomaly.culprit);
-  const cause = findCause(record, core);
+  const cause = findCause(record, wronglyAnswered ? [wronglyAnswered] : core);
   const offendingCall = findOffendingCall(record, anomaly);
   const findings = { anomaly, core, cause, offendingCall, witnesses, wronglyAnswered, ...fate };
   let faults: RankedFault[] | undefined;

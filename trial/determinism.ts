@@ -7,6 +7,8 @@
  */
 
 import { createHash } from 'node:crypto';
+import type { Verdict } from '../checker/verdict.ts';
+import { findBrokenRule, wasOpenAtBreak } from '../diagnosis/broken-rule.ts';
 import type { Operation } from '../history/operation.ts';
 import { because, type Reason, reasonsOf } from '../history/reasons/reason.ts';
 import { DEFAULT_SYSTEM } from '../systems/registry.ts';
@@ -33,16 +35,20 @@ export interface ComparedRun extends TrialIdentity {
 
 export const toComparedRun = ({ traceHash, recording, verdict, loadedFiles }: SimulatedTrial): ComparedRun => ({
   traceHash,
-  answersDigest: digestAnswers(recording.operations),
+  answersDigest: digestAnswers(recording.operations, verdict),
   reasons: reasonsOf(verdict),
   execution: { loadedFiles },
 });
 
-/** Leaves out errors: the trace has those of the nodes, and Ordeal may reword its own. */
-export function digestAnswers(operations: Iterable<Operation>): string {
+/**
+ * Leaves out errors: the trace has those of the nodes, and Ordeal may reword its own. Like the trace, it leaves out how
+ * the calls ended that were open when a rule broke. Older releases did not wait for them.
+ */
+export function digestAnswers(operations: Iterable<Operation>, verdict: Verdict): string {
+  const rule = findBrokenRule({ verdict });
   const hash = createHash('sha256');
-  for (const { index, outcome, result } of operations)
-    if (outcome === 'ok') hash.update(JSON.stringify([index, result]));
+  for (const call of operations)
+    if (call.outcome === 'ok' && !wasOpenAtBreak(call, rule)) hash.update(JSON.stringify([call.index, call.result]));
   return hash.digest('hex').slice(0, 16);
 }
 

@@ -44,7 +44,7 @@ export interface WrittenReport {
 
 /** The parts of a trial's data that are small. Throws InputError if there is no verdict yet. */
 export function loadTrialSummary(database: ResultsDatabase, trial: TrialRow) {
-  const { id, spec, seed, system, world, workload, nodes, provenance, traceHash, outcome, marks } = trial;
+  const { id, spec, seed, system, world, workload, nodes, provenance, traceHash, outcome, anomaly, marks } = trial;
   if (trial.verdict === null || outcome === null)
     throw new InputError(`trial ${id} has no verdict yet (it is ${trial.state})`);
   const source = historySourceOf(trial);
@@ -52,7 +52,7 @@ export function loadTrialSummary(database: ResultsDatabase, trial: TrialRow) {
   const tested = { id: source?.history ?? id, spec: readSpecSettings(spec), seed, system, world, workload, nodes };
   const times = { startedAt: new Date(trial.startedAt).toISOString(), durationNs: trial.durationNs ?? 0 };
   return {
-    trial: { ...tested, ...times, provenance, traceHash, outcome, exitCode: exitCodeOf(outcome) },
+    trial: { ...tested, ...times, provenance, traceHash, outcome, exitCode: exitCodeOf(outcome), anomaly },
     verdict: parseStoredVerdict(trial),
     faults: database.readFaults(id),
     marks,

@@ -37,6 +37,8 @@ export interface ReportedTrial {
   readonly traceHash: string | null;
   readonly outcome: TrialOutcome;
   readonly exitCode: number;
+  /** The name under which a stored violation is listed, once it has one. */
+  readonly anomaly?: string | null;
 }
 
 /** Whether the history was read from a file, and not recorded by a trial. */

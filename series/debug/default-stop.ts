@@ -15,8 +15,9 @@ export type DefaultStop =
 
 export function chooseDefaultStop(data: TrialData): DefaultStop {
   const { operations } = data;
-  const anomaly = diagnose(data).primary;
-  if (anomaly === undefined) return { calls: operations };
+  const { primary } = diagnose(data);
+  if (primary === undefined) return { calls: operations };
+  const anomaly = diagnoseAnomaly(data, primary).cause ?? primary;
   const { core, wronglyAnswered } = diagnoseAnomaly(data, anomaly);
   if (core.length > 0) {
     // Where no single answer is wrong, the last one completes the contradiction.

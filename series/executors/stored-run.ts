@@ -87,7 +87,7 @@ export async function runStored(
     ...summarizeTrial(spec, finished),
     stored: { ...stored, ...written },
     ...(reruns > 0 && { reruns }),
-    ...(traitsOf(spec).isDeterministic && { answersDigest: digestAnswers(recording.operations) }),
+    ...(traitsOf(spec).isDeterministic && { answersDigest: digestAnswers(recording.operations, verdict) }),
     ...(examines &&
       verdict.outcome === 'violation' && { fingerprints: listAllFingerprints(spec, buildRunData(spec, finished)) }),
   };

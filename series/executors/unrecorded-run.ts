@@ -61,7 +61,7 @@ export async function simulateUnrecorded(
   return {
     ...summarizeTrial(spec, simulated),
     ...(verdict.outcome === 'violation' && {
-      answersDigest: digestAnswers(recording.operations),
+      answersDigest: digestAnswers(recording.operations, verdict),
       ...(loadedFiles && { loadedFiles }),
     }),
     ...(reruns > 0 && { reruns }),

@@ -15,6 +15,7 @@ import { PROCESS_TRIES } from '../../trial/repro-rate.ts';
 import { mayHaveFinalFaults, withoutFinalFaults } from '../../trial/spec/final-faults.ts';
 import type { CompleteSpec } from '../../trial/spec/schema.ts';
 import { trialTraits } from '../../trial/spec/traits.ts';
+import { parseStoredVerdict } from '../../trial/stored.ts';
 import { findDifferingOperation } from '../../trial/verdict/rejudge.ts';
 import { traitsOf } from '../../world/traits.ts';
 import type { RecordedFailure } from '../failure/failure.ts';
@@ -90,7 +91,10 @@ export async function reproduceTrial(
   const isComparable = traitsOf(spec).isDeterministic && outcomes.broken === 0 && !interrupted;
   // Without its digest, an edited history shows only in a rerun of the same code. findMismatch reports that.
   const mayBeEdited = trial.historyDigest === null && !mayHaveChanged(record);
-  const answersDigest = isComparable && !mayBeEdited ? digestAnswers(database.readOperations(trial.id)) : undefined;
+  const answersDigest =
+    isComparable && !mayBeEdited
+      ? digestAnswers(database.readOperations(trial.id), parseStoredVerdict(trial))
+      : undefined;
   const sameTrace = isComparable
     ? !hasDrifted(trial, oracle) && recorded.trials.every((run) => isSameTrial(run, { ...trial, answersDigest }))
     : null;

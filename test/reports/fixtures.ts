@@ -410,7 +410,8 @@ export async function invariant(): Promise<TrialData> {
     core: [],
     confirmedBy: null,
     culprit: null,
-    at: 4420 * MS,
+    // The wrong answer is still to come, as no call begins after an invariant has broken.
+    at: 4814 * MS,
     argument: [{ text: 'n1 and n3 were both leader of term 8.', operations: [] }],
     facts: {
       invariant: 'election safety',

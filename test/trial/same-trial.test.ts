@@ -1,10 +1,13 @@
 import { expect, it } from 'vitest';
+import type { Verdict } from '../../checker/verdict.ts';
 import type { Json, Operation } from '../../history/operation.ts';
 import { digestAnswers, isSameTrial } from '../../trial/determinism.ts';
 
 const answering = (result: Json) => ({
   traceHash: 'same',
-  answersDigest: digestAnswers([{ index: 0, outcome: 'ok', result } as Operation]),
+  answersDigest: digestAnswers([{ index: 0, outcome: 'ok', result } as Operation], {
+    anomalies: [],
+  } as unknown as Verdict),
 });
 
 it.each<[Json, Json]>([

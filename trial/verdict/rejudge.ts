@@ -2,6 +2,7 @@
 
 import { isDeepStrictEqual } from 'node:util';
 import type { Anomaly, Verdict } from '../../checker/verdict.ts';
+import { findBrokenRule, wasOpenAtBreak } from '../../diagnosis/broken-rule.ts';
 import type { Operation } from '../../history/operation.ts';
 import { hasReason } from '../../history/reasons/reason.ts';
 import type { ResultsDatabase } from '../../history/store/results-database.ts';
@@ -133,8 +134,11 @@ function describeAnomaly(anomaly: Anomaly | undefined): string {
 export function findDifferingOperation(database: ResultsDatabase, recorded: string, rerun: string): string | null {
   const first = [...database.readOperations(recorded)];
   const second = [...database.readOperations(rerun)];
+  const rule = findBrokenRule({ verdict: parseStoredVerdict(database.getTrial(recorded)) });
+  // Older releases did not wait for the calls that were open when a rule broke.
+  const wasLeftOpen = (call: Operation | undefined) => call?.outcome === 'info' && wasOpenAtBreak(call, rule);
   for (let at = 0; at < Math.max(first.length, second.length); at++) {
-    if (!isDeepStrictEqual(first[at], second[at]))
+    if (!isDeepStrictEqual(first[at], second[at]) && !wasLeftOpen(first[at]))
       return `operation ${at} is recorded as ${describeOperation(first[at])}, but the rerun produced ${describeOperation(second[at])}`;
   }
   return null;

@@ -19,9 +19,10 @@ import { ANOMALY_KINDS, kindOf } from '../../../checker/explain/kinds.ts';
 import { isLostElement } from '../../../checker/loss/fate.ts';
 import { isObservedMismatch } from '../../../checker/models/mismatch.ts';
 import type { Anomaly } from '../../../checker/verdict.ts';
+import { findBrokenRule } from '../../../diagnosis/broken-rule.ts';
 import { diagnose, diagnoseAnomaly } from '../../../diagnosis/diagnose.ts';
 import { findInAnomaly, findOperation } from '../../../diagnosis/record.ts';
-import { isPlainRead } from '../../../history/declarations/questions.ts';
+import { isPlainRead, isTransaction } from '../../../history/declarations/questions.ts';
 import { endTimeOf, type Operation } from '../../../history/operation.ts';
 import { joinWithAnd, pluralize, truncate } from '../../../runtime/text.ts';
 import { formatDuration, formatGap, formatTime, formatTimeRange, type TimeScale } from '../../times.ts';
@@ -84,8 +85,10 @@ export const LOSS_TITLES = [LOST_WRITE.title, WRITE_NOT_FOUND.title, ANOMALY_KIN
 /** The anomaly's name in every output. */
 export function anomalyTitleOf(data: TrialData, anomaly: Anomaly): string {
   // A shrunk trial or a rerun keeps the name under which its failure was found.
-  const { anomalyName } = data.trial.provenance;
-  if (typeof anomalyName === 'string' && anomaly === diagnose(data).primary) return truncate(anomalyName, 120);
+  // So does a broken rule, which older releases named after an answer that the history lacks.
+  const { provenance, anomaly: storedName } = data.trial;
+  const name = provenance.anomalyName ?? (anomaly === findBrokenRule(data) && storedName);
+  if (typeof name === 'string' && anomaly === diagnose(data).primary) return truncate(name, 120);
   return displayedKindOf(data, anomaly).title;
 }
 
@@ -237,7 +240,8 @@ function describeIsolationAnomaly(
   const operationAt = (index: number): Operation | undefined => findOperation(data, index);
   // `facts.example` is an index into the isolation checker's anomalies, and `circle` is the dependency cycle.
   const isolationAnomaly = data.verdict.isolation?.anomalies[anomaly.facts.example ?? -1];
-  if (isolationAnomaly !== undefined && isolationAnomaly.name !== 'no-order') {
+  // If a pattern was found in transactions without an order, that kind's template tells it.
+  if (isolationAnomaly !== undefined && (isolationAnomaly.name !== 'no-order' || anomaly.shape === 'no-order')) {
     const { circle: cycle } = isolationAnomaly;
     const isShort = cycle.length <= 2 || anomaly.shape === 'long-fork' || isCauseUnseen(cycle);
     if (detail === 'full' || isShort) return describeExample(isolationAnomaly, operationAt, formatInterval);
@@ -281,7 +285,14 @@ function describeUnorderable(context: SentenceContext, scale: TimeScale, detail:
     operations.length === 0 || detail !== 'full'
       ? ''
       : `, from ${formatTimeRange(from, Math.max(...operations.map(endTimeOf)), scale)},`;
-  return `no order of ${subject}${formatCoreLocations(context)}${key}${timeRange} explains what they returned${quoteDescriptions(context)}`;
+  return `no order of ${subject}${formatCoreLocations(context)}${key}${timeRange} explains what they returned${quoteDescriptions(context) || quoteTransaction(context, scale)}`;
+}
+
+/** The keys and values of the transaction whose answer is impossible. Empty for other calls. */
+function quoteTransaction(context: SentenceContext, scale: TimeScale): string {
+  const { wronglyAnswered: call } = context;
+  if (call?.outcome !== 'ok' || !isTransaction(call)) return '';
+  return `, such as ${buildPhrases(context, scale, call, 'short').call}, which returned ${formatWholeAnswer(call.result)}`;
 }
 
 const QUOTED_MAX = 4;

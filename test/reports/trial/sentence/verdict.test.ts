@@ -34,7 +34,7 @@ describe('the sentence of a violation', () => {
     expect(
       describeTrialVerdict(withVerdict(data, { ...data.verdict, anomalies: data.verdict.anomalies.slice(0, 1) })),
     ).toBe(
-      'Two leaders in one term: n1 and n3 were both leader of term 8, at 4.420 s. This was during the partition {n1,n2} | {n3,n4,n5}.',
+      'Two leaders in one term: n1 and n3 were both leader of term 8, at 4.814 s. This was during the partition {n1,n2} | {n3,n4,n5}.',
     );
   });
 });
