@@ -38,7 +38,7 @@ export type Measure = z.output<typeof measureSchema>;
 export interface Comparison {
   readonly a: ComparedTrial;
   readonly b: ComparedTrial;
-  /** Fields of the specs that differ; the schedule is compared separately. */
+  /** Fields of the specs that differ; the schedule is compared separately. None if only one is an upload. */
   readonly spec: readonly Difference[];
   /** Null unless both have a schedule. */
   readonly sameSchedule: boolean | null;
@@ -55,7 +55,10 @@ export async function compareTrials(trialService: TrialService, a: string, b: st
   return {
     a: left,
     b: right,
-    spec: findDifferences(withoutSchedule(left.trial.spec), withoutSchedule(right.trial.spec)),
+    spec:
+      isImportedHistory(left.trial) === isImportedHistory(right.trial)
+        ? findDifferences(withoutSchedule(left.trial.spec), withoutSchedule(right.trial.spec))
+        : [],
     sameSchedule: schedules.includes(null) ? null : schedules[0] === schedules[1],
     measures: buildMeasures(left, right),
     marks: compareCoverageCounters(left.trial, right.trial),
@@ -151,6 +154,6 @@ function serializeSchedule(spec: Json): string | null {
 
 function withoutSchedule(spec: Json): Json {
   if (!isRecord(spec)) return spec;
-  const { schedule: _schedule, ...rest } = spec;
+  const { schedule: _schedule, notation: _notation, ...rest } = spec;
   return rest;
 }

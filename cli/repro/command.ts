@@ -43,7 +43,7 @@ import { traitsOf, WORLD_KINDS, type WorldKind } from '../../world/traits.ts';
 import { buildStore } from '../build.ts';
 import { buildCheckedFileJson } from '../check/json.ts';
 import { createExpectOption, resolveJudgeFlags } from '../flags/checker.ts';
-import { addOutputFlags, parseThreadsFlag } from '../flags/parsers.ts';
+import { addOutputFlags, DEFAULT_RESULTS_FOLDER, parseThreadsFlag } from '../flags/parsers.ts';
 import { addRerunFlags } from '../flags/project.ts';
 import { withInterruptibleRunner } from '../interruptible.ts';
 import { formatExamples, type HelpExample } from '../output/help-text.ts';
@@ -156,7 +156,8 @@ export function createReproCommand(setExitCode: (exitCode: number) => void): Com
     .action(async (reference: string, flags: ReproFlags) => setExitCode(await runRepro(reference, flags)));
 }
 
-async function runRepro(reference: string, flags: ReproFlags): Promise<number> {
+async function runRepro(reference: string, given: ReproFlags): Promise<number> {
+  const flags = given.store === DEFAULT_RESULTS_FOLDER ? { ...given, store: findFromAbove(given.store) } : given;
   const { tries = 1 } = flags;
   if (tries < 1 || tries > TRIES_MAX) throw new InputError(`--tries: give 1 to ${TRIES_MAX}`);
   if (typeof flags.debug === 'number' && flags.debug < 1) throw new InputError('--debug: events are numbered from 1');
@@ -191,7 +192,9 @@ async function reproduceInput(reference: string, flags: ReproFlags): Promise<num
   if (input.kind !== 'spec') {
     const { trial, changes } = await loadTrial(database, findOrImportTrial(database, input), flags);
     for (const { text } of changes) printProblem(text);
-    return await reproduceRecord(database, { trial, changes, tally }, flags);
+    // One trial may show several failures.
+    const failureId = input.kind === 'trial' && input.reference !== reference ? reference : undefined;
+    return await reproduceRecord(database, { trial, changes, tally, failureId }, flags);
   }
   if (flags.debug) requireDebuggable(input.spec);
   // A spec has no recorded run, so run it once to get a baseline for the reruns.
@@ -244,7 +247,7 @@ function refuseRecord(trial: TrialRow, problem: string, flags: ReproFlags): numb
 interface RecordToReproduce extends LoadedTrial {
   /** Set if the trial is a fresh run of this corpus entry. */
   readonly entry?: RecordedFailure | undefined;
-  /** The id of that entry, if it is a failure's record. */
+  /** The id of the failure that was asked for. */
   readonly failureId?: string | undefined;
   /** Counts every trial that the command runs. */
   readonly tally: Tally;
@@ -326,7 +329,7 @@ async function reproduceRecord(
     ...(decisiveRun && { decisiveRun }),
     isWorthShrinking: isWorthShrinking(database, trial),
     sentence,
-    failureId: entry ? failureId : readTrialFailure(database, trial)?.fingerprint.id,
+    failureId: entry || failureId ? failureId : readTrialFailure(database, trial)?.fingerprint.id,
     title,
     trial,
     oracle,

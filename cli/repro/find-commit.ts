@@ -77,7 +77,8 @@ export async function findFirstBadCommit(typed: string, reference: string, from:
   if (good === bad || !isAncestor(clone, good, bad))
     throw new InputError(`--bisect-from: give a commit before ${bad}, which is taken as bad; ${from} is not one`);
 
-  const { id, title } = failure.fingerprint;
+  const { id } = failure.fingerprint;
+  const title = failure.finding.name ?? failure.fingerprint.title;
   const say = (line: string) => flags.quiet || printStderr(`${escapeToOneLine(line)}\n`);
   say(`bisecting ${good}..${bad} for the failure ${id}, ${title}, in a temporary worktree`);
   const stepArgs = [
@@ -91,9 +92,10 @@ export async function findFirstBadCommit(typed: string, reference: string, from:
     setTimeout()
       .then(setImmediate)
       .then(() => interrupt.signal.throwIfAborted());
-  const judge = async (commit: Pick<JudgedCommit, 'commit' | 'title'>): Promise<JudgedCommit> => {
+  const judge = async (commit: Pick<JudgedCommit, 'commit' | 'title'>, candidates?: number): Promise<JudgedCommit> => {
     await throwIfInterrupted();
-    say(`testing ${commit.commit} ${commit.title}`);
+    const left = candidates ? ` (one of ${candidates} commits that are left)` : '';
+    say(`testing ${commit.commit} ${commit.title}${left}`);
     const { commit: verdict, why } = await runStep(worktree, commit.commit, [...stepArgs, '--store', store], interrupt);
     await throwIfInterrupted();
     say(verdict === 'skip' ? `  skipped: ${why}` : `  ${verdict}`);

@@ -85,7 +85,7 @@ function findAlike(symptom: Fingerprint, known: readonly KnownFailure[], expecte
 }
 
 function describeBeside({ fingerprint }: FailureSymptom): Failure['finding'] {
-  const note = 'It occurred beside another failure, with which the trial’s report opens.';
+  const note = 'It occurred beside another failure, in the same trial.';
   const own = fingerprint.code === undefined ? fingerprint.headline : `${messageOf(fingerprint)}.`;
   return { headline: own === undefined ? note : `${own} ${note}` };
 }

@@ -118,11 +118,13 @@ function save(given: Find, options: SaveOptions): Find {
     .map((symptom, rank) => (rank > 0 && symptom.fingerprint.standsAlone ? symptom : { ...symptom, isShrunk: true }))
     .filter(({ fingerprint }) => !fingerprint.isStackUnread);
   const symptoms = [...original.symptoms, ...ofExample];
+  // After a broken rule, the name says what this trial's clients saw.
+  const named = example.symptoms[0]?.oracle.invariant ? example.finding : (repeats?.finding ?? original.finding);
   const inherited = find.shrunk === null ? repeats?.rate : undefined;
   const failure: Failure = {
     ...example,
     fingerprint: repeats?.fingerprint ?? original.fingerprint,
-    finding: { ...example.finding, name: (repeats?.finding ?? original.finding).name },
+    finding: { ...example.finding, name: named.name },
     symptoms: [...Map.groupBy(symptoms, ({ fingerprint }) => fingerprint.id).values()].flatMap(
       ([first]) => first ?? [],
     ),

@@ -18,6 +18,8 @@ export function keepAnomalyName(database: ResultsDatabase, id: string, originalI
     const trial = database.getTrial(trialId);
     return { oracle: oracleOf(parseStoredVerdict(trial)), symptoms: readSymptoms(database, trial).slice(0, 1) };
   };
+  // After a broken rule, the name says what clients saw, and the two trials may differ in that.
+  if (readFailure(id).oracle?.invariant) return;
   if (!opensWithFailure(readFailure(id), readFailure(originalId))) return;
   database.addProvenance(id, { anomalyName: name });
   // The report compares the stored names.

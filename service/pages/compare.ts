@@ -6,6 +6,7 @@ import { formatTrendValue } from '../../reports/nightly/trends.ts';
 import { renderList, renderParagraph, renderSection, renderTable } from '../../reports/parts.ts';
 import { formatTime } from '../../reports/times.ts';
 import { joinWithAnd, pluralize, truncate } from '../../runtime/text.ts';
+import { isImportedHistory } from '../../trial/imported/history-source.ts';
 import { toFaultJson } from '../api/schemas.ts';
 import { type ComparedTrial, compareTrials, type Measure } from '../compare.ts';
 import type { TrialService } from '../trial-service.ts';
@@ -49,7 +50,11 @@ async function renderComparedTrials(trialService: TrialService, left: string, ri
     renderSection(
       'Spec',
       specDifferences.length === 0
-        ? renderParagraph('Both trials have the same spec.')
+        ? renderParagraph(
+            isImportedHistory(a.trial) === isImportedHistory(b.trial)
+              ? 'Both trials have the same spec.'
+              : 'An uploaded history has no spec to compare.',
+          )
         : renderTable('Differences between the specs', [{ title: 'field', kind: 'head' }, 'A', 'B'], differences),
     ),
     renderSection('Latency and rate', [

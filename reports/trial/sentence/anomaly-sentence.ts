@@ -183,7 +183,9 @@ export function buildStatement(context: SentenceContext, scale: TimeScale, detai
     if (offendingCall === undefined) return { lead: rule };
     const { call, answered } = buildPhrases(context, scale, offendingCall, detail);
     if (offendingCall.outcome !== 'ok') return { lead: `${call} failed, and ${rule}` };
-    return { lead: `${isPlainRead(offendingCall) ? answered() : `${call} succeeded`}, but ${rule}` };
+    const answer = isPlainRead(offendingCall) ? answered() : `${call} succeeded`;
+    // Without a key that failed, the answer broke only the rule.
+    return { lead: `${answer}${data.verdict.keys.length === 0 ? ', which the history allows' : ''}, but ${rule}` };
   }
   const operations = roles.map((role) => [role, findInAnomaly(data, anomaly, anomaly.facts[role])] as const);
   const phrases: { [role: string]: OperationPhrases } = {};

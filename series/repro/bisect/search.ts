@@ -21,12 +21,12 @@ export interface Bisection {
 export async function searchCommits(
   worktree: string,
   { good, bad }: { readonly good: string; readonly bad: string },
-  judge: (commit: Pick<JudgedCommit, 'commit' | 'title'>) => Promise<JudgedCommit>,
+  judge: (commit: Pick<JudgedCommit, 'commit' | 'title'>, candidates?: number) => Promise<JudgedCommit>,
 ): Promise<Bisection> {
   const steps: JudgedCommit[] = [];
-  const runStep = async (revision: string): Promise<JudgedCommit> => {
+  const runStep = async (revision: string, candidates?: number): Promise<JudgedCommit> => {
     const [commit] = listCommits(worktree, '-1', revision);
-    const step = await judge(commit as NonNullable<typeof commit>);
+    const step = await judge(commit as NonNullable<typeof commit>, candidates);
     steps.push(step);
     return step;
   };
@@ -41,7 +41,7 @@ export async function searchCommits(
     const left = listCommits(worktree, 'refs/bisect/bad', '--not', '--glob=refs/bisect/good-*');
     const candidates = left.flatMap(({ commit }) => steps.find((step) => step.commit === commit) ?? []);
     if (candidates.length === left.length) return { steps, candidates };
-    last = await runStep('BISECT_HEAD');
+    last = await runStep('BISECT_HEAD', left.length);
     if (steps.findIndex(({ commit }) => commit === last.commit) < steps.length - 1)
       throw new Error(`git bisect makes no progress after ${last.commit}`);
   }
