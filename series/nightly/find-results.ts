@@ -98,7 +98,10 @@ export function exportFind(names: ItemNames, find: Find, context: ExportContext)
 }
 
 function describeShrinking({ before, after, change }: ShrunkFind): string {
-  const sizes = `Shrunk from ${formatCount(before.operations)} to ${pluralize(after.operations, 'operation')}`;
+  const sizes =
+    before.operations === after.operations
+      ? 'It was shrunk'
+      : `Shrunk from ${formatCount(before.operations)} to ${pluralize(after.operations, 'operation')}`;
   return change === null ? `${sizes}.` : `${sizes}; ${change}.`;
 }
 

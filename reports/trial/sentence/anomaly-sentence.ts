@@ -128,8 +128,11 @@ export function describeAnomaly(data: TrialData, anomaly: Anomaly, detail: Detai
 }
 
 /** One sentence, or none if no broken rule is known to have caused the anomaly. */
-export const describeCause = ({ cause }: SentenceContext): string[] =>
-  cause === undefined ? [] : [`Cause: ${truncate(kindOf(cause).sentence({}, cause.facts), 300)}.`];
+export function describeCause({ data, anomaly, cause }: SentenceContext): string[] {
+  const rule = cause ?? findBrokenRule(data);
+  if (rule === undefined || rule === anomaly) return [];
+  return [`${cause ? 'Cause' : 'A rule broke too'}: ${truncate(kindOf(rule).sentence({}, rule.facts), 300)}.`];
+}
 
 /** Says where an element that did not spread still is, and whether others fared worse. */
 function describeSpread({ fate, heldBy, losses: { lost } }: SentenceContext): string[] {

@@ -233,7 +233,9 @@ describe.skipIf(lacks('chromium'))('the service in a browser', () => {
     await follow(button('End it now'));
     expect(await service.ended(second)).toMatchObject({ state: 'cancelled' });
 
-    await page.goto('about:blank');
+    // The job's page reloads itself when the job ends, which would interrupt the next navigation.
+    await page.close();
+    ({ page } = await openTab(browser));
     await service.api('DELETE', `/trials/${trial}`);
     for (const path of [`/queue/${second}?follow`, '/queue']) {
       await open(path);

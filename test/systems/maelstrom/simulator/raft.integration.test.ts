@@ -160,9 +160,9 @@ describe.each((await lacksPtrace()) ? ['processes'] : ['simulator', 'processes']
       expect(page).toContain('thinks that it leads');
     });
 
-    it('are a violation by themselves with raft=true', async () => {
+    it('break a rule with raft=true', async () => {
       const { sentence } = await ordeal('run', ...flags, '--world', world, '--set', 'raft=true');
-      expect(sentence).toMatch(/^Two leaders in one term: two nodes sent AppendEntries for term 16/i);
+      expect(sentence).toMatch(/(in one term|Cause|broke too): two nodes sent AppendEntries for term 16/i);
     });
   },
 );
