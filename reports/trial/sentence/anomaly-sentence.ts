@@ -127,7 +127,7 @@ export function describeAnomaly(data: TrialData, anomaly: Anomaly, detail: Detai
   return { lead: loss === null ? story : `${story} ${describeLossCount(loss)}`, details };
 }
 
-/** One sentence, or none if no broken rule is known to have caused the anomaly. */
+/** One sentence, or none unless a rule has broken besides the anomaly. */
 export function describeCause({ data, anomaly, cause }: SentenceContext): string[] {
   const rule = cause ?? findBrokenRule(data);
   if (rule === undefined || rule === anomaly) return [];

@@ -77,7 +77,7 @@ it.skipIf(lacks('linux'))(
     expect(night.items.map(({ outcome }) => outcome)).toEqual(['broken', 'broken', 'unknown', 'pass']);
     const said = night.items.map(({ sentence }) => sentence);
     expect(said[0]).toContain('its process ended (signal SIGKILL)');
-    expect(said[1]).toContain('it was killed: it was told to end, and it did not stop');
+    expect(said[1]).toContain('it was killed because it kept running after it was told to end');
     expect(said[2]).toMatch(/interrupted|ended before its time/);
     expect(night).toMatchObject({ interrupted: false });
     for (const { again } of night.items.slice(0, 2))
