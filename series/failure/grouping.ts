@@ -8,7 +8,7 @@
 import type { Fingerprint } from '../../history/store/nightly-run.ts';
 import { mayExcuse } from '../../history/store/nightly-run.ts';
 import { messageOf } from '../../reports/nightly/failure-text.ts';
-import { listMatchingIds } from '../identity/compare.ts';
+import { isLoss, isStaleRead, listMatchingIds } from '../identity/compare.ts';
 import type { TrialSummary } from '../summary.ts';
 import type { Failure, FailureSymptom } from './failure.ts';
 import type { FailureSource } from './source.ts';
@@ -36,10 +36,13 @@ export function splitFailure(failure: Failure, known: readonly KnownFailure[], e
   // The rerun of a loss may only be able to show that a write was missed.
   const hasWrongAnswer = !repeated.standsAlone || !(isShownBeside || symptoms[0]?.fingerprint.standsAlone);
   let ofWrongAnswers = isRerun && hasWrongAnswer && !expected.has(repeated.id) ? repeated : undefined;
+  const first = symptoms[0]?.identity;
   let ofFirst: Fingerprint | undefined;
-  const findOwner = ({ fingerprint, isShrunk }: FailureSymptom, rank: number): Fingerprint => {
+  const findOwner = ({ fingerprint, identity, isShrunk }: FailureSymptom, rank: number): Fingerprint => {
     if (isExcused(fingerprint, expected)) return fingerprint;
-    if (isShrunk && ofFirst && !expected.has(ofFirst.id)) return ofFirst;
+    // A lost write that is made again looks like a stale read. The replays of the loss's trial cover both.
+    const followsLoss = identity && first && isLoss(first) && isStaleRead(identity);
+    if ((isShrunk || followsLoss) && ofFirst && !expected.has(ofFirst.id)) return ofFirst;
     // A rerun keeps its failure's cause until an experiment shows another.
     if (rank === 0 && isRerun && fingerprint.possibleIds?.includes(repeated.id)) return repeated;
     if (fingerprint.standsAlone) return findAlike(fingerprint, known, expected);

@@ -15,7 +15,7 @@ import { withConnection } from '../../../history/store/with-connection.ts';
 import { requireValidVerdict } from '../../../trial/stored.ts';
 
 /** These describe one database or the process that wrote it. */
-const LOCAL_COLUMN = /^(trial|number|state|report_path|writer_\w+|heartbeat_at)$/;
+const LOCAL_COLUMN = /^(trial|number|state|is_listed|report_path|writer_\w+|heartbeat_at)$/;
 
 /** Returns what was lost or refused, or null. `folder` holds a project. */
 export function findRoundTripLoss(folder: string): string | null {
