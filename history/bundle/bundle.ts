@@ -186,7 +186,7 @@ export function copyTrial(from: ResultsDatabase, trial: TrialRow, to: ResultsDat
  * configuration that it is to block.
  */
 function stripFilePaths(trial: TrialRow): TrialRow {
-  const { files, owner: _, ...provenance } = trial.provenance;
+  const { files, owner: _, huntArgs: __, ...provenance } = trial.provenance;
   if (!Array.isArray(files)) return { ...trial, provenance };
   const filesWithoutPaths = files.map(({ role = null, name = null, sha256 = null }) => ({ role, name, sha256 }));
   return { ...trial, provenance: { ...provenance, files: filesWithoutPaths } };

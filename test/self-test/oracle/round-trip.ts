@@ -64,12 +64,12 @@ function readColumns(directory: string, id: string): Map<string, unknown[]> {
   });
 }
 
-/** The order of fields may change, and a bundle leaves out the paths of the user's files. */
+/** The order of fields may change, and a bundle leaves out whatever has the paths of the user's files. */
 function decodeCell(column: string, cell: unknown): unknown {
   if (column === 'listing') return JSON.parse(String(unpackColumn(cell as Buffer)));
   if (column === 'asked') return JSON.parse(String(cell));
   if (column !== 'provenance') return cell;
-  const provenance = JSON.parse(String(cell));
+  const { owner: _, huntArgs: __, ...provenance } = JSON.parse(String(cell));
   for (const file of provenance.files ?? []) delete file.path;
   return provenance;
 }
