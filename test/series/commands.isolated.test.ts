@@ -74,10 +74,12 @@ describe.each<{ trials: string; results: typeof script; exitCode: number }>([
     script = results;
     begun = 0;
     const project = copyProject('fine');
+    // A nightly run would first replay the project's open failure.
+    const store = name === 'nightly' ? ' --store own' : '';
     // The trial that `shrink` was given stays a violation. It must only not claim a smaller one.
-    await inProcessShellIn(project)(line, name === 'shrink' ? 1 : exitCode);
+    await inProcessShellIn(project)(line + store, name === 'shrink' ? 1 : exitCode);
     expect(begun).toBeGreaterThanOrEqual(results.length);
-    const accusing = listTrialsIn(project).filter(
+    const accusing = [...listTrialsIn(project), ...(store ? listTrialsIn(project, 'own') : [])].filter(
       ({ outcome, provenance }) => outcome === 'violation' && !provenance.historyOf,
     );
     expect(accusing).toHaveLength(1);

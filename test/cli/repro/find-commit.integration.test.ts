@@ -32,7 +32,7 @@ function createRepository(cwd: string) {
 
 /** Commits a version of the store for each statement, and runs a trial on the last. */
 async function recordFailure(statements: { readonly [title: string]: string }) {
-  const cwd = projectWith({ '.gitignore': 'ordeal-data/\n', 'docs/a.md': '' });
+  const cwd = projectWith({ '.gitignore': 'ordeal-data/\n', 'docs/a.txt': '' });
   const repository = createRepository(cwd);
   for (const [title, statement] of Object.entries(statements)) {
     writeSolo(cwd, statement);
