@@ -32,7 +32,7 @@ function createRepository(cwd: string) {
 
 /** Commits a version of the store for each statement, and runs a trial on the last. */
 async function recordFailure(statements: { readonly [title: string]: string }) {
-  const cwd = projectWith({ '.gitignore': 'ordeal-data/\n', 'docs/a.txt': '' });
+  const cwd = projectWith({ '.gitignore': 'ordeal-data/\n', 'notes/a.txt': '' });
   const repository = createRepository(cwd);
   for (const [title, statement] of Object.entries(statements)) {
     writeSolo(cwd, statement);
@@ -56,7 +56,7 @@ describe.skipIf(lacks('git', 'bash'))('repro --bisect-from', () => {
     writeSolo(cwd, '// work in progress');
     writeFileSync(join(cwd, '.git/hooks/post-checkout'), `#!/bin/sh\ntouch "${cwd}/hooked"\n`, { mode: 0o755 });
     const before = listFiles(cwd);
-    const text = await shellIn(join(cwd, 'docs'))(`repro latest --store ../ordeal-data --bisect-from good ${QUICK}`, 0);
+    const text = await shellIn(join(cwd, 'notes'))(`repro latest --store ../ordeal-data --bisect-from good ${QUICK}`, 0);
     expect(text).toMatch(/is the first bad commit: guilty\n {2}failure \w{12}, .*changed solo\.mjs\n.*git show/s);
     expect(listFiles(cwd)).toEqual(before);
   });
