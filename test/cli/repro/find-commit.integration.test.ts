@@ -56,7 +56,10 @@ describe.skipIf(lacks('git', 'bash'))('repro --bisect-from', () => {
     writeSolo(cwd, '// work in progress');
     writeFileSync(join(cwd, '.git/hooks/post-checkout'), `#!/bin/sh\ntouch "${cwd}/hooked"\n`, { mode: 0o755 });
     const before = listFiles(cwd);
-    const text = await shellIn(join(cwd, 'notes'))(`repro latest --store ../ordeal-data --bisect-from good ${QUICK}`, 0);
+    const text = await shellIn(join(cwd, 'notes'))(
+      `repro latest --store ../ordeal-data --bisect-from good ${QUICK}`,
+      0,
+    );
     expect(text).toMatch(/is the first bad commit: guilty\n {2}failure \w{12}, .*changed solo\.mjs\n.*git show/s);
     expect(listFiles(cwd)).toEqual(before);
   });
