@@ -10,7 +10,7 @@ import { parseIntegerFlag, parseListFlag, parseNumberFlag } from '../trial/spec/
 import { buildMaelstromSpec, MAELSTROM_WORKLOADS, type MaelstromTest } from '../trial/spec/maelstrom-test.ts';
 import { freshSeed } from '../trial/spec/spec.ts';
 import { nameInProject } from '../trial/spec/user-files.ts';
-import { WORLD_KINDS } from '../world/traits.ts';
+import { WORLD_NAMES } from '../world/name.ts';
 import { addOutputFlags, type OutputFlags, parsePositiveFlag } from './flags/parsers.ts';
 import { formatExamples, type HelpExample } from './output/help-text.ts';
 import { runAndPrint } from './run/command.ts';
@@ -98,7 +98,7 @@ export function createMaelstromCommand(setExitCode: (exitCode: number) => void):
       createChoiceOption(
         '--world <kind>',
         'the simulator runs in virtual time, and is deterministic',
-        WORLD_KINDS,
+        WORLD_NAMES,
         'processes',
       ),
     )

@@ -32,7 +32,7 @@ import { freshSeed, parseSpec } from '../trial/spec/spec.ts';
 import { setMountRoot } from '../trial/spec/system-faults.ts';
 import { loadTrialData } from '../trial/trial-report.ts';
 import type { Workload } from '../workload/workload.ts';
-import { traitsOf } from '../world/traits.ts';
+import { isSimulated } from '../world/name.ts';
 import { OrdealError } from './ordeal-error.ts';
 
 /**
@@ -146,9 +146,8 @@ export async function trial(options: TrialOptions = {}): Promise<PassedTrial> {
   // A user's files normally run in a child process. But objects cannot be sent there, and a debugger would not follow.
   const hasObjects = objectRoles.length > 0;
   // True in the simulator, where a trial needs no ports and leaves nothing behind.
-  const { isSelfContained } = traitsOf(spec);
-  const inProcess = hasObjects || filesOf(spec).length === 0 || isSelfContained || debuggerUrl() !== undefined;
-  const cancelMessage = hasObjects && !isSelfContained ? printIfKilled(KILLED_MESSAGE) : () => {};
+  const inProcess = hasObjects || filesOf(spec).length === 0 || isSimulated(spec) || debuggerUrl() !== undefined;
+  const cancelMessage = hasObjects && !isSimulated(spec) ? printIfKilled(KILLED_MESSAGE) : () => {};
   try {
     const onEvent = (event: TrialEvent): void => {
       // The caller's process is ending, so nobody could catch an error.

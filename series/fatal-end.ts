@@ -18,7 +18,7 @@ import type { CompleteSpec } from '../trial/spec/schema.ts';
 import { parseStoredVerdict, saveVerdictAndFinish } from '../trial/stored.ts';
 import { writeReport } from '../trial/trial-report.ts';
 import { findViolationBeforeExit } from '../trial/verdict/abrupt-end.ts';
-import { traitsOf } from '../world/traits.ts';
+import { isSimulated } from '../world/name.ts';
 import { type RecordedTrial, summarizeTrial } from './summary.ts';
 
 /** Loading a large library may keep a busy machine in one call for seconds. */
@@ -42,7 +42,7 @@ export function watchUserCode(spec: CompleteSpec, onFatal: (reason: Reason) => v
   );
   // Loops are watched for only on real processes, and only if the system or the workload is the user's.
   const mayLoop =
-    traitsOf(spec).hasRealTime &&
+    !isSimulated(spec) &&
     !(BUILT_IN_DEFINITIONS.systems.has(spec.system) && BUILT_IN_DEFINITIONS.workloads.has(spec.workload));
   const limitMs = Math.max(LOOP_MS_MIN, spec.recoveryMs);
   const onLoop = (location: string): void => {

@@ -9,7 +9,7 @@ import { isFileName } from '../trial/spec/file-name.ts';
 import type { CompleteSpec } from '../trial/spec/schema.ts';
 import { nodesOf } from '../trial/spec/spec.ts';
 import { storeKeyOf } from '../trial/spec/store-key.ts';
-import { trialTraits } from '../trial/spec/traits.ts';
+import { worldKindOf } from '../trial/spec/world-kind.ts';
 
 export interface RunRecord {
   readonly verdict: Verdict;
@@ -24,7 +24,7 @@ export function buildRunData(spec: CompleteSpec, { verdict, faults, virtualNs, i
   const provenance = {
     storeKey: storeKeyOf(spec),
     ...(isFileName(spec.system) && { systemName: systemOf(spec).name }),
-    ...(trialTraits(spec).simulatesServers && { simulated: 'servers' }),
+    ...(worldKindOf(spec) === 'servers' && { simulated: 'servers' }),
   };
   const data = trialOfHistory('', [...recording.operations], verdict, provenance, []);
   const trial = { ...data.trial, system: spec.system, world: spec.world, nodes: nodesOf(spec), durationNs: virtualNs };

@@ -21,7 +21,7 @@ import { needsPrivateNetwork } from '../trial/spec/network.ts';
 import type { CompleteSpec } from '../trial/spec/schema.ts';
 import { hasPickedOperations } from '../trial/spec/script.ts';
 import { trialTimeLimitMs } from '../trial/spec/time-limit.ts';
-import { traitsOf, type WorldKind } from '../world/traits.ts';
+import { isSimulated, type WorldName } from '../world/name.ts';
 import { WorldComparison } from './confirm/compare-worlds.ts';
 import { lacksOnlyFaults } from './confirm/fault-free-spec.ts';
 import { type ConfirmOptions, confirmSimulatedFailure } from './confirm/program-failure.ts';
@@ -132,8 +132,8 @@ export class Runner {
   }
 
   /** How many trials should be under way at present. Each thread has its next trial waiting. */
-  capacity(world: WorldKind): number {
-    return traitsOf({ world }).isSelfContained ? 2 * this.#threads.count : this.#admission.limit;
+  capacity(world: WorldName): number {
+    return isSimulated({ world }) ? 2 * this.#threads.count : this.#admission.limit;
   }
 
   /** Resolves to null if the trial never began, or was stopped without a record or a failure. */
@@ -202,8 +202,7 @@ export class Runner {
   ): Promise<TrialSummary | null> {
     const isStopped = () => signal?.aborted || this.#closing.signal.aborted;
     if (isStopped()) return null;
-    const { isSelfContained } = traitsOf(spec);
-    if (!isSelfContained) onComparing?.();
+    if (!isSimulated(spec)) onComparing?.();
     const { preflight } = (await this.#findPreflight(spec, signal)) ?? {};
     const options = {
       purpose: 'confirmation',
@@ -216,7 +215,7 @@ export class Runner {
     } as const;
     let trial: TrialSummary | null;
     if (!this.#runsInProcess(spec)) trial = await this.#runWithOverloadRetry(spec, options);
-    else if (isSelfContained) trial = await simulateUnrecorded(spec, options);
+    else if (isSimulated(spec)) trial = await simulateUnrecorded(spec, options);
     else
       trial = await withScratchDatabase((database) =>
         this.#runWithOverloadRetry(spec, { ...options, store: database }),
@@ -226,13 +225,12 @@ export class Runner {
   }
 
   async #runWithOverloadRetry(spec: CompleteSpec, options: ProfiledOptions): Promise<TrialSummary | null> {
-    const { isSelfContained, hasRealTime } = traitsOf(spec);
-    if (isSelfContained && options.store === undefined && !options.onlyStart)
+    if (isSimulated(spec) && options.store === undefined && !options.onlyStart)
       return this.#threads.run(spec, timeLimitMsOf(spec, options), options.signal, options);
     // Trials on an existing cluster would suffer each other's faults.
     const first = await this.#runOnce(spec, options, systemOf(spec).existingCluster !== undefined);
     if (first === null) return null;
-    if (!hasRealTime || first.trial.stored?.interrupted) return first.trial;
+    if (isSimulated(spec) || first.trial.stored?.interrupted) return first.trial;
     if (mayComeFromStop(first)) return resolveRerun(first.trial, null, options.store);
     if (!needsRerunAlone(first.trial, first.ranConcurrently)) return first.trial;
     if (spec.byHand) return resolveRerun(first.trial, null, options.store);
@@ -267,7 +265,7 @@ export class Runner {
 
   /** An executor for `runSeries`. Recorded trials run one at a time, unless `concurrency` allows more. */
   executor(
-    world: WorldKind,
+    world: WorldName,
     options: Omit<RunnerTrialOptions, 'tally'>,
     concurrency = (): number => (options.store ? 1 : Infinity),
   ): JobExecutor<CompleteSpec> {

@@ -6,7 +6,7 @@
 import { because } from '../history/reasons/reason.ts';
 import { truncate } from '../runtime/text.ts';
 import { isSameOracle } from '../trial/verdict/oracle.ts';
-import { traitsOf } from '../world/traits.ts';
+import { isSimulated } from '../world/name.ts';
 import { includesIdentity, isSameFailure } from './identity/compare.ts';
 import { purposeOf } from './purposes.ts';
 import { summarizeWithoutVerdict, type TrialSummary } from './summary.ts';
@@ -49,8 +49,7 @@ const getsIdsWhenStored = ({ fingerprints }: TrialSummary): boolean =>
   fingerprints?.some(({ isStackUnread, lacksGdb }) => isStackUnread && !lacksGdb) ?? true;
 
 /** A loss at a kill may need no fault at all, and be expected under that id. */
-const getsIdFromExperiment = (find: TrialSummary): boolean =>
-  traitsOf(find).isDeterministic && find.cause !== undefined;
+const getsIdFromExperiment = (find: TrialSummary): boolean => isSimulated(find) && find.cause !== undefined;
 
 const hasAllSymptoms = (find: TrialSummary, { symptoms }: TrialSummary): boolean =>
   symptoms?.every((symptom) => includesIdentity(find.symptoms ?? [], symptom)) ?? false;

@@ -9,7 +9,7 @@
 import { EXIT_INTERRUPTED, exitCodeOf, worstOf } from '../history/outcome.ts';
 import type { TrialOutcome } from '../history/trial-records.ts';
 import { blocksLinks, crashesOnly, delaysMessages, freezesNodes, isConfined, shiftsClocks } from '../nemesis/lookup.ts';
-import { traitsOf } from '../world/traits.ts';
+import { isSimulated } from '../world/name.ts';
 import { CoverageGaps } from './coverage-gaps.ts';
 import { whyInconclusive } from './evidence.ts';
 import { effectOf, purposeOf } from './purposes.ts';
@@ -132,9 +132,7 @@ export class Tally {
   }
 
   #hasTraceOf(trial: TrialSummary): boolean {
-    return (
-      traitsOf(trial).isDeterministic && [...this.finds.keys()].some(({ traceHash }) => traceHash === trial.traceHash)
-    );
+    return isSimulated(trial) && [...this.finds.keys()].some(({ traceHash }) => traceHash === trial.traceHash);
   }
 
   /** Adds one of the trials that the series consists of. */

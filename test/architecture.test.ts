@@ -36,18 +36,18 @@ const MAY_IMPORT: readonly (readonly [layer: string, may: readonly string[]])[] 
       'runtime/draw.ts',
     ],
   ],
-  ['diagnosis', ['world/traits.ts', 'history', 'checker', 'workload', 'nemesis', 'runtime']],
-  ['reports', ['diagnosis', 'nemesis', 'world/traits.ts', 'world/hosts.ts', 'history', 'checker', 'runtime']],
+  ['diagnosis', ['world/name.ts', 'history', 'checker', 'workload', 'nemesis', 'runtime']],
+  ['reports', ['diagnosis', 'nemesis', 'world/name.ts', 'world/hosts.ts', 'history', 'checker', 'runtime']],
   ['trial', ['history', 'checker', 'world', 'systems', 'workload', 'nemesis', 'reports', 'diagnosis', 'runtime']],
   [
     'series',
     ['trial', 'history', 'checker', 'world', 'systems', 'workload', 'nemesis', 'reports', 'diagnosis', 'runtime'],
   ],
-  ['service', ['world/traits.ts', 'series', 'trial', 'reports', 'diagnosis', 'history', 'checker', 'runtime']],
+  ['service', ['world/name.ts', 'series', 'trial', 'reports', 'diagnosis', 'history', 'checker', 'runtime']],
   [
     'library',
     [
-      'world/traits.ts',
+      'world/name.ts',
       'series',
       'trial',
       'reports',
@@ -193,7 +193,7 @@ describe('the architecture', () => {
     expect(executing.filter((path) => !path.startsWith('series/executors/'))).toEqual(['series/runner.ts']);
   });
 
-  it("decides by a world's traits, and compares its name only to start or print it", () => {
+  it('decides by the kind of world, and compares its name only to start or print it', () => {
     const name = "'(?:simulator|processes)'";
     // A flag is the user's word, and the `kind` of anything but a world is a tag of its own.
     const unrelated = new RegExp(`(?:flags\\.world|(?<!world)\\.kind) [=!]== ${name}`, 'g');

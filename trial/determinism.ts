@@ -18,7 +18,7 @@ import { describeFirstDifference } from '../world/simulator/trace-difference.ts'
 import type { SimulatedTrial } from './simulated.ts';
 import type { CompleteSpec } from './spec/schema.ts';
 import { nodesOf } from './spec/spec.ts';
-import { trialTraits } from './spec/traits.ts';
+import { isTraced } from './spec/world-kind.ts';
 
 export interface TrialIdentity {
   readonly traceHash: string | null;
@@ -72,8 +72,7 @@ export async function findNondeterminism(
       ? 'the same events, but other answers'
       : `trace ${run.traceHash} instead of ${earlier.traceHash}`);
   const leftoverFile = findLeftoverFile(earlier) ?? findLeftoverFile(run);
-  if (trialTraits(spec).isTraced)
-    return explainNondeterminism(difference, run.execution?.loadedFiles, leftoverFile?.text);
+  if (isTraced(spec)) return explainNondeterminism(difference, run.execution?.loadedFiles, leftoverFile?.text);
   const cause =
     spec.system === DEFAULT_SYSTEM
       ? 'the simulator is not deterministic here, which is a bug in Ordeal'

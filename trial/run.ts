@@ -32,8 +32,8 @@ import { isFileName } from './spec/file-name.ts';
 import type { CompleteSpec } from './spec/schema.ts';
 import { nodesOf } from './spec/spec.ts';
 import { storeKeyOf } from './spec/store-key.ts';
-import { trialTraits } from './spec/traits.ts';
 import { storedFilesOf } from './spec/user-files.ts';
+import { worldKindOf } from './spec/world-kind.ts';
 import { startSystem } from './start-system.ts';
 import { type DriveOptions, TrialRun } from './trial-run.ts';
 
@@ -99,7 +99,7 @@ export async function runTrial(spec: CompleteSpec, options: RunOptions): Promise
       ...(spec.network === 'namespaces' && { network: spec.network }),
       ...(roles && { roles: Object.fromEntries(roles.map(({ name, nodes }) => [name, nodes])) }),
       ...(hasClientProgram && { client: 'program' }),
-      ...(trialTraits(spec).simulatesServers && { simulated: 'servers' }),
+      ...(worldKindOf(spec) === 'servers' && { simulated: 'servers' }),
       ...options.origin,
     },
   });

@@ -22,7 +22,7 @@ import { anomalyTitleOf } from '../reports/trial/sentence/anomaly-sentence.ts';
 import { buildImportFields, type SuggestedCommand, type TrialData } from '../reports/trial/trial-data.ts';
 import { ordealCommand, WITHOUT_NPX_HINT } from '../runtime/shell-quoting.ts';
 import { relativePath } from '../runtime/slashes.ts';
-import { traitsOf } from '../world/traits.ts';
+import { isSimulated } from '../world/name.ts';
 import { formatCheckCommand } from './imported/check-command-line.ts';
 import { historySourceOf } from './imported/history-source.ts';
 import { InputError } from './input-error.ts';
@@ -175,13 +175,12 @@ function buildReproCommands(database: ResultsDatabase, id: string, bundle: strin
   if (trial.workload === null) return buildCheckCommands(trial, storeArgs);
   if (isReplTrial(trial))
     return [...buildReplayCommands(trial), ...(bundle === null ? buildCheckCommands(trial, storeArgs) : [])];
-  const { isDeterministic } = traitsOf(trial);
-  const [rate, earlier] = isDeterministic ? [] : sumReproRates(readReproCounts(database.directory, id));
+  const [rate, earlier] = isSimulated(trial) ? [] : sumReproRates(readReproCounts(database.directory, id));
   const condition = trial.provenance.simulated === 'servers' ? ', with the same files and kind of machine' : '';
   const repro: SuggestedCommand = {
     name: 'repro',
     command: formatNextStep('found', ...trialArgs),
-    expect: isDeterministic
+    expect: isSimulated(trial)
       ? trial.outcome === 'violation' && hasReason(parseStoredVerdict(trial), 'program-unrepeatable')
         ? 'a similar trial: a second run differed, because the program reads something that the simulator does not control'
         : `exactly the same trial, event by event${condition}`
@@ -197,7 +196,7 @@ function buildReproCommands(database: ResultsDatabase, id: string, bundle: strin
   const shrink: SuggestedCommand = {
     name: 'shrink',
     command: formatNextStep('reproduced', ...trialArgs),
-    expect: isDeterministic ? 'a smaller trial with the same failure' : PROCESSES_SHRINK,
+    expect: isSimulated(trial) ? 'a smaller trial with the same failure' : PROCESSES_SHRINK,
   };
   return [repro, shrink, ...check];
 }

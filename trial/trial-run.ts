@@ -15,6 +15,7 @@ import type { SystemObserver, SystemRun } from '../systems/running-system.ts';
 import { guardWorkload } from '../workload/guard.ts';
 import type { KnownWorkload } from '../workload/registry.ts';
 import type { SanitizerDetail } from '../world/lifecycle/sanitizers/reader.ts';
+import { isSimulated } from '../world/name.ts';
 import type { RefusedCall } from '../world/refused-call.ts';
 import { watchForEarlyStop } from './live/early-stop.ts';
 import { canJudgeLive, LiveJudge } from './live/live-judge.ts';
@@ -28,7 +29,7 @@ import { systemOf, workloadOf } from './spec/definitions.ts';
 import type { CompleteSpec } from './spec/schema.ts';
 import { requireSupportedScript } from './spec/script.ts';
 import { requireSupportedWorkload } from './spec/supported.ts';
-import { trialTraits } from './spec/traits.ts';
+import { hasServers } from './spec/world-kind.ts';
 import { clockFaultsOf } from './verdict/clock-faults.ts';
 import { conclude, type TrialFailure, toInvariantAnomaly } from './verdict/conclude.ts';
 import { CoverageCounter } from './verdict/coverage.ts';
@@ -187,7 +188,7 @@ export class TrialRun {
       options.signal?.addEventListener('abort', () => driver.abandon(), { signal: listening.signal });
       const report = (): void => options.onProgress?.(driver.progress());
       const reporting = options.onProgress === undefined ? undefined : setInterval(report, PROGRESS_EVERY_MS);
-      if (!trialTraits(spec).isDeterministic) this.#startLiveJudge(driver, options);
+      if (!isSimulated(spec)) this.#startLiveJudge(driver, options);
       else if (spec.stopsEarly && spec.script === undefined)
         this.#liveJudge = { changes: watchForEarlyStop(spec, system, this.faults, driver), stop() {} };
       driver.start(options.preflight);
@@ -215,7 +216,7 @@ export class TrialRun {
     if (this.failures.length > 0) return;
     this.#coverage.inspectDisks(world);
     // Only servers can bypass the links that Ordeal controls, so only their traffic is inspected.
-    if (trialTraits(spec).startsFaultFree) await this.#coverage.inspectLinks(run);
+    if (hasServers(spec)) await this.#coverage.inspectLinks(run);
   }
 
   /** Completes the record of polled roles. Time passes meanwhile, so take the trial's duration and trace first. */

@@ -45,7 +45,7 @@ import { DEFAULT_SYSTEM } from '../../systems/registry.ts';
 import { formatNextStep } from '../../trial/next-step.ts';
 import type { ProjectFlags } from '../../trial/project/project.ts';
 import { plantedBugs } from '../../trial/spec/choices.ts';
-import { traitsOf } from '../../world/traits.ts';
+import { isSimulated } from '../../world/name.ts';
 import { buildStoreArgs, type OutputFlags } from '../flags/parsers.ts';
 import { describeReduction, describeSizeBriefly, linkToTrial, listShrunkSteps } from '../output/failures.ts';
 import { formatResult, labelRows, type Result, type Row } from '../output/result.ts';
@@ -148,9 +148,9 @@ export function describeRemainingWork(
 function describeTotals({ effort: { trials, wallMs, virtualNs }, tally, main, onProcesses }: HuntResult): string {
   const perSecond = (trials / Math.max(0.001, wallMs / 1000)).toFixed(1);
   const rate = perSecond === '0.0' ? '' : ` (${perSecond}/s)`;
-  const work = traitsOf(onProcesses ?? main).hasRealTime
-    ? pluralize(tally.operations, 'operation')
-    : `${formatDuration(virtualNs)} of virtual time`;
+  const work = isSimulated(onProcesses ?? main)
+    ? `${formatDuration(virtualNs)} of virtual time`
+    : pluralize(tally.operations, 'operation');
   return `${tally.describeCount(trials)} in ${formatDuration(wallMs * 1e6)}${rate}, ${work}, ${pluralize(tally.finds.size, 'violation')}`;
 }
 
@@ -268,7 +268,7 @@ function describeNeededFaults(stored: DescribedFind | undefined): string {
   if (stored === undefined) return 'not known';
   const { run: find, blame, shrunk, experiment } = stored;
   if (blame !== undefined) return describeNeeds(blame);
-  if (traitsOf(find).hasRealTime) {
+  if (!isSimulated(find)) {
     // `tested` begins with the workload.
     const hadNoFault = find.tested.length === 1 && find.cause?.cause === 'none';
     return hadNoFault || shrunk?.after.faults === 0 ? 'no fault' : 'not known, because it was found on processes';

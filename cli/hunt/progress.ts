@@ -9,7 +9,7 @@ import type { HuntParts } from '../../series/hunt/worlds.ts';
 import type { Sender } from '../../series/queue/sender.ts';
 import type { Runner } from '../../series/runner.ts';
 import type { FollowUp } from '../../series/series.ts';
-import { traitsOf } from '../../world/traits.ts';
+import { isSimulated } from '../../world/name.ts';
 import { printProblem } from '../output/print.ts';
 import { createStatusLine } from '../output/progress.ts';
 import { describeProgress, describeRemainingWork, type HuntFlags } from './output.ts';
@@ -39,7 +39,7 @@ export async function huntWithProgress(parts: HuntParts, context: HuntCommandCon
     const counts = `${hunt.bugs.length === 0 ? '' : `${hunt.bugs.join(', ')}: `}${describeProgress(tally)}`;
     const sender = senders.at(-1);
     if (sender !== undefined) return `${sender.status}; ${describeRemainingWork(tally, limits)}; ${counts}`;
-    return traitsOf(hunt).isSelfContained ? counts : `${counts}; up to ${runner.capacity(hunt.world)} at once`;
+    return isSimulated(hunt) ? counts : `${counts}; up to ${runner.capacity(hunt.world)} at once`;
   };
   // Without --keep-going, the result follows the first violation at once.
   const getState = () => (keepGoing && tally.finds.size > 0 ? 'failing' : undefined);

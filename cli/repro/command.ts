@@ -39,7 +39,7 @@ import { listedTitle, loadTrialData, titleOf, writeReport } from '../../trial/tr
 import { oracleOf } from '../../trial/verdict/oracle.ts';
 import { rejudge } from '../../trial/verdict/rejudge.ts';
 import { judgeAsStored } from '../../trial/verdict/stored-judging.ts';
-import { traitsOf, WORLD_KINDS, type WorldKind } from '../../world/traits.ts';
+import { isSimulated, WORLD_NAMES, type WorldName } from '../../world/name.ts';
 import { buildStore } from '../build.ts';
 import { buildCheckedFileJson } from '../check/json.ts';
 import { createExpectOption, resolveJudgeFlags } from '../flags/checker.ts';
@@ -63,7 +63,7 @@ interface ReproFlags extends BisectFlags {
   readonly bisectFrom?: string;
   readonly debug?: number | true;
   readonly without?: string[];
-  readonly world?: WorldKind;
+  readonly world?: WorldName;
   readonly expect?: string;
 }
 
@@ -125,7 +125,7 @@ export function createReproCommand(setExitCode: (exitCode: number) => void): Com
     )
     .addOption(
       new Option('--world <kind>', "look for the failure in this world (default: the trial's)")
-        .choices(WORLD_KINDS)
+        .choices(WORLD_NAMES)
         .conflicts(['without', 'bisect']),
     )
     .option('--threads <n>', 'the most runs at once (default: 1)', parseThreadsFlag)
@@ -314,7 +314,7 @@ async function reproduceRecord(
     ),
   ).finally(line.clear);
   const { recorded, mismatch, outcome, isCutShort } = reproduction;
-  const givesRate = flags.set === undefined && !traitsOf(trial).isDeterministic;
+  const givesRate = flags.set === undefined && !isSimulated(trial);
   const savedRate = givesRate ? saveFailureRate(database, trial, oracle, recorded) : null;
   const reportPath = savedRate === null ? null : writeReport(database, trial.id).reportPath;
   const failedRun = reproduction.decisiveRun?.outcome === 'violation' ? reproduction.decisiveRun.stored : undefined;

@@ -8,7 +8,7 @@ import type { Reproduction } from '../../series/repro/reproduce.ts';
 import { formatNextStep } from '../../trial/next-step.ts';
 import type { ProjectFlags } from '../../trial/project/project.ts';
 import { parseStoredSpec } from '../../trial/stored.ts';
-import { traitsOf } from '../../world/traits.ts';
+import { isSimulated } from '../../world/name.ts';
 import { buildStoreArgs, type OutputFlags } from '../flags/parsers.ts';
 
 export const TRIES_MAX = 10_000;
@@ -50,10 +50,5 @@ export function suggestAfterReruns(reruns: Reruns): string | null {
   if (outcome !== 'unknown' || !recurrence?.isClean) return null;
   const tries = Math.min(TRIES_MAX, MORE_TRIES_FACTOR * recurrence.cleanTries);
   // More runs of a simulated trial would all be the same.
-  return ordealCommand(
-    'repro',
-    trial.id,
-    ...(traitsOf(trial).isDeterministic ? [] : ['--tries', `${tries}`]),
-    ...flags,
-  );
+  return ordealCommand('repro', trial.id, ...(isSimulated(trial) ? [] : ['--tries', `${tries}`]), ...flags);
 }

@@ -23,7 +23,7 @@ import { InputError } from '../../trial/input-error.ts';
 import { formatNextStep } from '../../trial/next-step.ts';
 import { PROCESS_TRIES } from '../../trial/repro-rate.ts';
 import { describeOracle, type Oracle } from '../../trial/verdict/oracle.ts';
-import { traitsOf, type WorldKind } from '../../world/traits.ts';
+import { isSimulated, type WorldName } from '../../world/name.ts';
 import { buildStoreArgs } from '../flags/parsers.ts';
 import { withInterruptibleRunner } from '../interruptible.ts';
 import { linkToTrial } from '../output/failures.ts';
@@ -61,7 +61,7 @@ interface SearchResult {
 }
 
 export async function reproduceInOtherWorld(
-  world: WorldKind,
+  world: WorldName,
   { oracle, ...input }: Pick<Context, 'store' | 'trial' | 'title' | 'flags'> & { readonly oracle: Oracle | null },
 ): Promise<number> {
   const { trial, flags } = input;
@@ -71,9 +71,7 @@ export async function reproduceInOtherWorld(
   }
   return withInterruptibleRunner({ max: flags.threads, showsOutput: true }, async (runner, signal) => {
     const context = { ...input, oracle, runner, signal };
-    const result = await (traitsOf({ world }).isDeterministic
-      ? reproduceInSimulator(context)
-      : reproduceOnProcesses(context));
+    const result = await (isSimulated({ world }) ? reproduceInSimulator(context) : reproduceOnProcesses(context));
     if (result.failed?.stored) keepAnomalyName(input.store, result.failed.stored.id, trial.id);
     if (flags.json) printJson(buildSearchJson(world, result, context));
     else print(formatSearchResult(world, result, context));
@@ -138,18 +136,18 @@ async function reproduceOnProcesses({
 }
 
 function describeSearch(
-  world: WorldKind,
+  world: WorldName,
   { tries, same, failed, problem }: SearchResult,
   expectedFailure: string,
 ): string {
-  const where = traitsOf({ world }).isDeterministic ? 'in the simulator' : 'on processes';
+  const where = isSimulated({ world }) ? 'in the simulator' : 'on processes';
   if (same > 0) return `it fails ${where} too, in ${same} of ${pluralize(tries, 'run')}: ${expectedFailure}`;
   if (failed !== undefined) return `a different violation ${where}; the original was ${expectedFailure}`;
   if (problem !== null) return `it could not run ${where}`;
   return `not seen in ${pluralize(tries, 'run')} ${where}, which does not show that it is gone; before: ${expectedFailure}`;
 }
 
-function formatSearchResult(world: WorldKind, result: SearchResult, { store, trial, title, flags }: Context): string {
+function formatSearchResult(world: WorldName, result: SearchResult, { store, trial, title, flags }: Context): string {
   const { failed, isExact, problem } = result;
   const headline = appendTestedSystem(
     formatVerdict(outcomeOf(result), describeSearch(world, result, title)),
@@ -163,14 +161,14 @@ function formatSearchResult(world: WorldKind, result: SearchResult, { store, tri
   ];
   if (failed?.stored) return formatResult({ headline, notes, ...linkToTrial(failed.stored, flags.store) }, flags);
   // The work goes on in the world that showed the failure.
-  const ownWorld = traitsOf(trial).isDeterministic ? [] : ['--world', 'processes'];
+  const ownWorld = isSimulated(trial) ? [] : ['--world', 'processes'];
   const next = isWorthShrinking(store, trial)
     ? formatNextStep('reproduced', trial.id, ...ownWorld, ...buildTrialFlags(flags))
     : formatNextStep('smallest', trial.id, ...buildStoreArgs(flags.store));
   return formatResult({ headline, notes, next: [['next', next]] }, flags);
 }
 
-function buildSearchJson(world: WorldKind, result: SearchResult, { trial, oracle }: Context): object {
+function buildSearchJson(world: WorldName, result: SearchResult, { trial, oracle }: Context): object {
   const { tries, same, failed, isExact, problem } = result;
   return {
     trial: trial.id,

@@ -23,7 +23,7 @@ import { formatNextStep } from '../../trial/next-step.ts';
 import type { ProjectFlags } from '../../trial/project/project.ts';
 import { describeRate, wilsonInterval } from '../../trial/repro-rate.ts';
 import { describeOracle, type Oracle } from '../../trial/verdict/oracle.ts';
-import { traitsOf } from '../../world/traits.ts';
+import { isSimulated } from '../../world/name.ts';
 import { buildStoreArgs, type OutputFlags } from '../flags/parsers.ts';
 import { formatResult, type Row } from '../output/result.ts';
 import { buildTrialFlags, suggestAfterReruns } from './next-step.ts';
@@ -126,7 +126,7 @@ function describeReruns(summary: ReproSummary): string {
 
 /** The lines on how often the recorded trial failed, with all its faults or `without` one kind. */
 function listRateRows(row: RepeatResult, without: string | null, summary: ReproSummary): Row[] {
-  const isSingleExactRun = traitsOf(summary.trial).isDeterministic && row.trials.length === 1;
+  const isSingleExactRun = isSimulated(summary.trial) && row.trials.length === 1;
   if (isSingleExactRun && without === null) return [];
   const result = isSingleExactRun
     ? row.same === 1
@@ -188,7 +188,7 @@ function explainOutcome({
 function listGaps(summary: ReproSummary): Gap[] {
   const { trial, recurrence, outcome } = summary;
   const mayLackVariables =
-    recurrence !== null && outcome === 'pass' && trial.system === 'maelstrom' && !traitsOf(trial).isDeterministic;
+    recurrence !== null && outcome === 'pass' && trial.system === 'maelstrom' && !isSimulated(trial);
   return [...gapsOf(summary), ...(mayLackVariables ? [createGap('variables-unrecorded')] : [])];
 }
 

@@ -22,7 +22,7 @@ import type { Effort } from '../../series/tally.ts';
 import { formatNextStep } from '../../trial/next-step.ts';
 import type { ProjectFlags } from '../../trial/project/project.ts';
 import { loadTrialData, writeReport } from '../../trial/trial-report.ts';
-import type { WorldKind } from '../../world/traits.ts';
+import type { WorldName } from '../../world/name.ts';
 import { buildStoreArgs, type OutputFlags } from '../flags/parsers.ts';
 import {
   describeEarlyEnd,
@@ -36,7 +36,7 @@ import type { Result, Row } from '../output/result.ts';
 export interface ShrinkFlags extends ProjectFlags, OutputFlags {
   readonly threads?: number;
   readonly budget?: number;
-  readonly world?: WorldKind;
+  readonly world?: WorldName;
   readonly core?: string;
   readonly columns?: string;
   readonly map?: string;

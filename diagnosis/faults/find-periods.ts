@@ -18,7 +18,7 @@ import {
   stopsNodes,
 } from '../../nemesis/lookup.ts';
 import { UNFINISHED_STOP_TRAITS } from '../../nemesis/traits.ts';
-import { traitsOf } from '../../world/traits.ts';
+import { isSimulated } from '../../world/name.ts';
 import type { TrialRecord } from '../record.ts';
 import { findFaultsDuring, showsNoEffect } from './nearby.ts';
 import { type FaultPeriod, isDownAt } from './periods.ts';
@@ -57,7 +57,7 @@ export function findFaultPeriods({ faults, nodeEvents, trial }: RecordedTrial): 
     changes.toSorted((a, b) => a.at - b.at),
     ({ node }) => node,
   );
-  const nodesAreProcesses = traitsOf(trial).hasRealTime || trial.provenance?.simulated === 'servers';
+  const nodesAreProcesses = !isSimulated(trial) || trial.provenance?.simulated === 'servers';
   const toleranceNs = nodesAreProcesses ? SIMULTANEOUS_NS : 0;
   const isNear = (a: number, b: number): boolean => Math.abs(a - b) <= toleranceNs;
   const crashes = faults.filter(crashesNodes).map((fault) => ({ fault, stops: findStops(fault, events) }));

@@ -11,7 +11,7 @@ import { formatPercent } from '../../runtime/text.ts';
 import { compareAfterWarmUp, findLeftoverFile } from '../../trial/determinism.ts';
 import type { CompleteSpec } from '../../trial/spec/schema.ts';
 import { SIMULATOR_DOUBTS } from '../../trial/verdict/revisions.ts';
-import { traitsOf } from '../../world/traits.ts';
+import { isSimulated } from '../../world/name.ts';
 import { SIMULATOR_REFUSALS } from '../purposes.ts';
 import type { Runner } from '../runner.ts';
 import type { TrialSummary } from '../summary.ts';
@@ -107,7 +107,7 @@ export class Calibration {
     for (const trial of this.#trials) {
       const neverRan = trial.outcome === 'broken' && trial.ok === 0;
       const missedDeadline = trial.doubt === 'late';
-      const isExcused = traitsOf(trial).hasRealTime ? neverRan || missedDeadline : neverRan && isRefused;
+      const isExcused = isSimulated(trial) ? neverRan && isRefused : neverRan || missedDeadline;
       this.#options.tally.add(isExcused ? { ...trial, purpose: 'confirmation' } : trial);
     }
   }

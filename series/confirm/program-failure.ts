@@ -6,7 +6,7 @@
 
 import type { ResultsDatabase } from '../../history/store/results-database.ts';
 import type { CompleteSpec } from '../../trial/spec/schema.ts';
-import { trialTraits } from '../../trial/spec/traits.ts';
+import { isTraced } from '../../trial/spec/world-kind.ts';
 import { parseStoredVerdict } from '../../trial/stored.ts';
 import { effectOf } from '../purposes.ts';
 import type { Purpose, TrialSummary } from '../summary.ts';
@@ -44,7 +44,7 @@ export async function confirmSimulatedFailure(
   options: ConfirmOptions & RecordingOptions,
   compare: () => Promise<TrialSummary['worlds']>,
 ): Promise<TrialSummary> {
-  if (trial.outcome !== 'violation' || !trialTraits(spec).isTraced) return trial;
+  if (trial.outcome !== 'violation' || !isTraced(spec)) return trial;
   const { purpose, store: database, origin } = options;
   const earlier = findStoredRun(database, origin?.repeatOf) ?? options.earlier;
   const effect = effectOf({ ...trial, purpose });

@@ -13,7 +13,7 @@ import type { TrialOutcome } from '../../history/trial-records.ts';
 import { pluralize } from '../../runtime/text.ts';
 import { fingerprintSoftware } from '../../trial/environment/software.ts';
 import { describeOracle } from '../../trial/verdict/oracle.ts';
-import { traitsOf } from '../../world/traits.ts';
+import { isSimulated } from '../../world/name.ts';
 import { describeFailure } from '../describe-failure.ts';
 import { isFailure } from '../failure/failure.ts';
 import { limitsOf, type TryRange } from '../repro/certainty.ts';
@@ -59,7 +59,7 @@ export async function checkEntry(
   const tries = entry.tries ?? (isPlanted ? limitsOf(spec).triesMin : 1);
   const options = { runner, signal, tries, nearbyTries, part, ...(!isPlanted && { database: store, isExcused }) };
   const { answer, outcome, why, decisiveRun, stage, recorded, tally } = await decideRecurrence(entry, options);
-  const runs = pluralize(tally.counted, traitsOf(spec).isDeterministic ? 'seed' : 'run');
+  const runs = pluralize(tally.counted, isSimulated(spec) ? 'seed' : 'run');
   const differences = findDifferences(entry, recorded.trials[0]);
   const checked = { outcome, trial: decisiveRun?.stored ?? null, ...(differences.length > 0 && { differences }) };
   if (outcome === 'violation') {

@@ -26,7 +26,7 @@ import type { Definitions } from '../../trial/spec/definitions.ts';
 import { buildOriginalSpec } from '../../trial/spec/original.ts';
 import type { CompleteSpec } from '../../trial/spec/schema.ts';
 import { parseSpec } from '../../trial/spec/spec.ts';
-import { trialTraits } from '../../trial/spec/traits.ts';
+import { worldKindOf } from '../../trial/spec/world-kind.ts';
 import { oracleSchema } from '../../trial/verdict/oracle.ts';
 import { writeAtomically } from '../../trial/write-file.ts';
 import { formatIdentity, parseIdentity } from '../identity/text.ts';
@@ -129,7 +129,7 @@ export async function loadCorpus(directory: string, flags: ProjectFlags, flagOf?
       // An original that no longer suits the system makes only this entry unloadable.
       buildOriginalSpec(spec);
       // Any change to a server changes the execution of a seed, so a single run would prove almost nothing.
-      if (trialTraits(spec).simulatesServers) entry.tries = Math.max(entry.tries ?? 1, limitsOf(spec).triesMin);
+      if (worldKindOf(spec) === 'servers') entry.tries = Math.max(entry.tries ?? 1, limitsOf(spec).triesMin);
       entries.push({ ...entry, spec });
     } catch (error) {
       const problem = entry === undefined ? describeError(error) : `${file} cannot be run: ${describeError(error)}`;

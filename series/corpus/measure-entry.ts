@@ -5,7 +5,7 @@
  */
 
 import { pluralize } from '../../runtime/text.ts';
-import { traitsOf } from '../../world/traits.ts';
+import { isSimulated } from '../../world/name.ts';
 import { describeCertainty, type FailureRate, limitsOf, planTries } from '../repro/certainty.ts';
 import { measureRate } from '../repro/measure-rate.ts';
 import { measureFailoverMs } from '../repro/neighbours.ts';
@@ -35,13 +35,12 @@ export interface MeasuredEntry {
  */
 export async function measureEntry(given: CorpusEntry, options: MeasureOptions): Promise<MeasuredEntry> {
   const { spec } = given;
-  const { isDeterministic } = traitsOf(spec);
   const failoverMs = await measureFailoverMs(spec, options.runner, { tally: new Tally(), signal: options.signal });
-  if (given.tries !== undefined || (isDeterministic && spec.bugs.length > 0)) {
+  if (given.tries !== undefined || (isSimulated(spec) && spec.bugs.length > 0)) {
     const { tries = limitsOf(spec).triesMin } = given;
     return {
       entry: { ...given, tries, failoverMs },
-      notes: isDeterministic ? [] : [describeCertainty(given.rate, tries)],
+      notes: isSimulated(spec) ? [] : [describeCertainty(given.rate, tries)],
     };
   }
   const { tally, same, tries } = await measureRate(given, { ...options, onTry: options.onRun });
@@ -51,7 +50,7 @@ export async function measureEntry(given: CorpusEntry, options: MeasureOptions):
     ? { same: same + (given.rate?.same ?? 0), tries: tries + (given.rate?.tries ?? 0) }
     : given.rate;
   const plan = planTries({ spec, rate }, 'high');
-  const noFailureNote = `the failure did not show in ${pluralize(tries, isDeterministic ? 'other seed' : 'run')}`;
+  const noFailureNote = `the failure did not show in ${pluralize(tries, isSimulated(spec) ? 'other seed' : 'run')}`;
   const advice = 'so this regression may miss the bug. If the bug is still there, add it again with a longer --budget';
   const notes = [
     ...tally.brokenOrUnknown.slice(0, 1).map(({ outcome, summary }) => `a run was ${outcome}: ${summary}`),

@@ -19,7 +19,7 @@ import { filesOf } from '../../trial/spec/definitions.ts';
 import { needsPrivateNetwork, requireNetworkSupport } from '../../trial/spec/network.ts';
 import type { CompleteSpec } from '../../trial/spec/schema.ts';
 import { nodesOf } from '../../trial/spec/spec.ts';
-import { traitsOf } from '../../world/traits.ts';
+import { isSimulated } from '../../world/name.ts';
 import { endAsBroken, explainProcessExit } from '../fatal-end.ts';
 import { dropFilesOf, holdFiles, warnOfLostFiles } from '../held-files.ts';
 import { summarizeWithoutVerdict, type TrialEvent, type TrialSummary } from '../summary.ts';
@@ -160,7 +160,7 @@ export class TrialProcessPool {
     this.#trialCounts.set(child, trials);
     // After a recorded trial on real processes, the child is replaced, so that the next trial starts as clean as a
     // separate command would.
-    const isReusable = traitsOf(spec).isSelfContained || (database === undefined && !isPrivate);
+    const isReusable = isSimulated(spec) || (database === undefined && !isPrivate);
     const endedCleanly = end.result !== undefined && 'outcome' in end.result && end.result.outcome !== 'broken';
     if (isReusable && endedCleanly && trials < TRIALS_PER_PROCESS_MAX) this.#idle.push(child);
     else await child.close().then(() => this.#trialCounts.delete(child));
@@ -175,7 +175,7 @@ export class TrialProcessPool {
       ? because('item-hung', { why })
       : explainProcessExit(end.exitReason, end.stderrTail.slice(-1500));
     // A simulated trial records nothing before its end, and an interrupted one is left for `ordeal report` to judge.
-    if (id === undefined || signal?.aborted || traitsOf(spec).isSelfContained)
+    if (id === undefined || signal?.aborted || isSimulated(spec))
       return summarizeWithoutVerdict(spec, 'broken', reason);
     return database === undefined ? bundleBrokenTrial(directory, id, reason) : endAsBroken(database, id, reason);
   }

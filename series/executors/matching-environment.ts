@@ -12,7 +12,7 @@ import { findMissingVariables, hashScenario, rebuildInheritedEnv } from '../../t
 import { simulateTrial } from '../../trial/simulate.ts';
 import type { SimulatedTrial, SimulateOptions } from '../../trial/simulated.ts';
 import type { CompleteSpec } from '../../trial/spec/schema.ts';
-import { trialTraits } from '../../trial/spec/traits.ts';
+import { worldKindOf } from '../../trial/spec/world-kind.ts';
 import { type Revision, reviseVerdict } from '../../trial/verdict/revisions.ts';
 import type { EnvVariables } from '../../world/environment.ts';
 
@@ -65,6 +65,6 @@ export async function findChanceFailure(trial: SimulatedTrial, runAgain: () => P
 function findMissingVariable(spec: CompleteSpec): Revision {
   const [name, ...others] = findMissingVariables(spec);
   if (name === undefined) return {};
-  const advice = trialTraits(spec).simulatesServers ? `export ${name}=` : `use --set env.${name}=`;
+  const advice = worldKindOf(spec) === 'servers' ? `export ${name}=` : `use --set env.${name}=`;
   return { missingVariable: because('variable-lacking', { name, names: [name, ...others].join(', '), advice }) };
 }

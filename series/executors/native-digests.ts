@@ -3,7 +3,7 @@
 import type { Verdict } from '../../checker/verdict.ts';
 import { type SimulatedTrial, type SimulateOptions, simulateTrial } from '../../trial/simulate.ts';
 import type { CompleteSpec } from '../../trial/spec/schema.ts';
-import { trialTraits } from '../../trial/spec/traits.ts';
+import { worldKindOf } from '../../trial/spec/world-kind.ts';
 import { identifyNativeCrashes, lacksStack } from '../stacks/identify-crashes.ts';
 import { buildReplayInput, limitReplay } from '../stacks/replay.ts';
 
@@ -22,7 +22,7 @@ export async function addNativeDigests(
   { signal, images, startedAt }: DigestOptions,
 ): Promise<Verdict> {
   const { verdict, traceHash, inherited, nativeCode } = run;
-  if (!trialTraits(spec).simulatesServers || !verdict.anomalies.some(lacksStack)) return verdict;
+  if (worldKindOf(spec) !== 'servers' || !verdict.anomalies.some(lacksStack)) return verdict;
   // The images are those of this process's environment, which also gives the trace unless the spec has its own.
   const canResume = images !== undefined && (inherited === undefined || spec.environment === undefined);
   const start = canResume ? { images } : { inherited };

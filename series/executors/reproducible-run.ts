@@ -13,7 +13,7 @@ import { RelativePaths } from '../../trial/relative-paths.ts';
 import { type RunOptions, runTrial, type TrialResult } from '../../trial/run.ts';
 import { type SimulatedTrial, simulateTrial } from '../../trial/simulate.ts';
 import type { CompleteSpec } from '../../trial/spec/schema.ts';
-import { trialTraits } from '../../trial/spec/traits.ts';
+import { isTraced } from '../../trial/spec/world-kind.ts';
 import { reviseVerdict } from '../../trial/verdict/revisions.ts';
 import type { EnvVariables } from '../../world/environment.ts';
 import { findChanceFailure, matchEnvironment } from './matching-environment.ts';
@@ -92,7 +92,7 @@ async function recordWithMinimalEnv(spec: CompleteSpec, options: ReproducibleRun
 async function compareWithOtherRun(spec: CompleteSpec, trial: SimulatedTrial, options: ReproducibleRunOptions) {
   const { earlier, signal, preflight } = options;
   if (earlier !== undefined) return findNondeterminism(spec, toComparedRun(trial), earlier);
-  if (!trialTraits(spec).isTraced || trial.traceHash === spec.environment?.trace) return null;
+  if (!isTraced(spec) || trial.traceHash === spec.environment?.trace) return null;
   options.onRepeated?.();
   const rerun = await simulateTrial(spec, { details: false, listsFiles: true, signal, preflight });
   return findNondeterminism(spec, toComparedRun(rerun), toComparedRun(trial));

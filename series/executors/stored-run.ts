@@ -11,7 +11,7 @@ import type { ImageCache } from '../../trial/images/cache.ts';
 import type { RunOptions } from '../../trial/run.ts';
 import type { CompleteSpec } from '../../trial/spec/schema.ts';
 import { writeReport } from '../../trial/trial-report.ts';
-import { traitsOf } from '../../world/traits.ts';
+import { isSimulated } from '../../world/name.ts';
 import { endAsBroken, watchUserCode } from '../fatal-end.ts';
 import { listAllFingerprints } from '../identity/examine.ts';
 import { buildRunData } from '../run-data.ts';
@@ -87,7 +87,7 @@ export async function runStored(
     ...summarizeTrial(spec, finished),
     stored: { ...stored, ...written },
     ...(reruns > 0 && { reruns }),
-    ...(traitsOf(spec).isDeterministic && { answersDigest: digestAnswers(recording.operations, verdict) }),
+    ...(isSimulated(spec) && { answersDigest: digestAnswers(recording.operations, verdict) }),
     ...(examines &&
       verdict.outcome === 'violation' && { fingerprints: listAllFingerprints(spec, buildRunData(spec, finished)) }),
   };

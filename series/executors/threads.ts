@@ -12,7 +12,7 @@ import { type ImageCache, openImageCache } from '../../trial/images/cache.ts';
 import { usesImages } from '../../trial/images/moments.ts';
 import { filesOf } from '../../trial/spec/definitions.ts';
 import type { CompleteSpec } from '../../trial/spec/schema.ts';
-import { trialTraits } from '../../trial/spec/traits.ts';
+import { worldKindOf } from '../../trial/spec/world-kind.ts';
 import { summarizeWithoutVerdict, type TrialSummary } from '../summary.ts';
 import type { ThreadTask } from './thread-main.ts';
 import type { SummaryExtras } from './unrecorded-run.ts';
@@ -66,7 +66,7 @@ export class TrialThreadPool {
         .on('error', ignoreLateReplies)
         .on('message', (message) => message?.preflightError && this.#onPreflightError(message.preflightError)),
     );
-    const mayReadStack = examines && trialTraits(spec).simulatesServers;
+    const mayReadStack = examines && worldKindOf(spec) === 'servers';
     const hasFailed = mayReadStack ? new Uint8Array(new SharedArrayBuffer(1)) : undefined;
     const task: ThreadTask = {
       spec: JSON.stringify(spec),

@@ -6,7 +6,7 @@
 import { digestAnswers } from '../../trial/determinism.ts';
 import type { SimulateOptions } from '../../trial/simulate.ts';
 import type { CompleteSpec } from '../../trial/spec/schema.ts';
-import { trialTraits } from '../../trial/spec/traits.ts';
+import { worldKindOf } from '../../trial/spec/world-kind.ts';
 import { listAllFingerprints } from '../identity/examine.ts';
 import { freezeFinalFaults, freezeRun, shrinksToScript } from '../observed/freeze.ts';
 import { buildRunData } from '../run-data.ts';
@@ -35,7 +35,7 @@ export async function simulateUnrecorded(
   { withExecution = false, examines, signal, onPreflightError, images, preflight, onFailure }: UnrecordedRunOptions,
 ): Promise<TrialSummary> {
   const startedAt = performance.now();
-  const listsFiles = withExecution || trialTraits(spec).simulatesServers;
+  const listsFiles = withExecution || worldKindOf(spec) === 'servers';
   const options = { details: false, listsFiles, signal, images, onPreflightError, preflight };
   const {
     run,

@@ -13,7 +13,7 @@ import { asVerdict } from '../../trial/stored.ts';
 import { loadTrialHistory } from '../../trial/trial-report.ts';
 import type { Oracle } from '../../trial/verdict/oracle.ts';
 import { describeOracle } from '../../trial/verdict/oracle.ts';
-import { traitsOf } from '../../world/traits.ts';
+import { isSimulated } from '../../world/name.ts';
 import { fingerprintOf } from '../identity/fingerprint.ts';
 import { identifyAnomalies, listSymptoms } from '../identity/identify.ts';
 import type { Identity } from '../identity/identity.ts';
@@ -45,7 +45,7 @@ export function readRecordedFailure(database: ResultsDatabase, trial: TrialRow) 
   if (failure === null) throw new InputError(`trial ${trial.id} shows no violation`);
   const rate = readMeasuredRate(database, trial, failure.rate);
   // If no repeat has failed, the find is the only failure among them. An unknown rate would take far fewer tries.
-  const withFind = traitsOf(trial).isDeterministic ? undefined : rate && { same: 1, tries: rate.tries + 1 };
+  const withFind = isSimulated(trial) ? undefined : rate && { same: 1, tries: rate.tries + 1 };
   const recorded = toRecordedFailure(failure, buildRerunSpec(database, trial));
   return { ...recorded, id: failure.fingerprint.id, rate: rate?.same ? rate : withFind };
 }

@@ -8,7 +8,7 @@ import { OUTCOMES, type TrialOutcome } from '../../history/trial-records.ts';
 import { addCrashCounts, type CrashCounts } from '../../nemesis/crash-sites/counts.ts';
 import { pluralize } from '../../runtime/text.ts';
 import { isAlsoVacuous } from '../../trial/verdict/sanitizer-reports.ts';
-import { traitsOf } from '../../world/traits.ts';
+import { isSimulated } from '../../world/name.ts';
 import { purposeOf } from '../purposes.ts';
 import type { TrialSummary } from '../summary.ts';
 import { increment, Tally } from '../tally.ts';
@@ -122,7 +122,7 @@ export class HuntTally extends Tally {
   protected override count(trial: TrialSummary): void {
     super.count(trial);
     this.highestSeed = Math.max(this.highestSeed, trial.seed);
-    if (traitsOf(trial).hasRealTime) this.onProcesses++;
+    if (!isSimulated(trial)) this.onProcesses++;
     if (trial.isBranch) this.branchOutcomes[trial.outcome]++;
     else if (trial.scenario !== undefined) this.addToScenario(trial.scenario, { seeds: 1 });
     this.clientsKeepState ||= trial.clientsKeepState === true;
@@ -154,7 +154,7 @@ export class HuntTally extends Tally {
         this.#idleReasons.set(name, String(data.why).replace(/^\W+/, '').slice(0, SENTENCE_CHARS_MAX));
     }
     if (outcome === 'vacuous' || isAlsoVacuous(trial)) {
-      const isSimulatedSeed = traitsOf(trial).isDeterministic && purposeOf(trial) === 'seed';
+      const isSimulatedSeed = isSimulated(trial) && purposeOf(trial) === 'seed';
       if (isSimulatedSeed && (trial.ok === 0 || reasons.some(({ code }) => UNSERVED_REASONS.includes(code))))
         this.#unservedSeeds++;
     }

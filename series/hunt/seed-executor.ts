@@ -7,7 +7,7 @@ import { because } from '../../history/reasons/reason.ts';
 import { systemOf } from '../../trial/spec/definitions.ts';
 import type { CompleteSpec } from '../../trial/spec/schema.ts';
 import { isSameOracle } from '../../trial/verdict/oracle.ts';
-import { traitsOf } from '../../world/traits.ts';
+import { isSimulated } from '../../world/name.ts';
 import type { Runner } from '../runner.ts';
 import type { JobExecutor } from '../series.ts';
 import { mayComeFromClients, retryWithSurvivingClients } from './aged/client-state.ts';
@@ -37,14 +37,13 @@ const LIVE_CHECK_MIN_MS = 10_000;
 
 export function createLocalExecutor(hunt: Hunt, runner: Runner): SeedExecutor {
   const { world, examines } = hunt;
-  const { hasRealTime } = traitsOf(hunt);
   return {
     seedsPerJob: 1,
     startMs: runner.startMs,
     capacity: () => runner.capacity(world),
     async run({ from: seed, learned, branch }, signals) {
       const spec = buildSeedSpec(seed, hunt, learned, branch);
-      const settings = hasRealTime ? { failFast: spec.timeMs + (spec.overtimeMs ?? 0) >= LIVE_CHECK_MIN_MS } : {};
+      const settings = isSimulated(hunt) ? {} : { failFast: spec.timeMs + (spec.overtimeMs ?? 0) >= LIVE_CHECK_MIN_MS };
       const trials = await runner.executor(world, { purpose: 'seed', examines, ...settings }).run(spec, signals);
       const trial = trials.at(-1);
       if (trial !== undefined && mayComeFromClients(spec, trial)) {
@@ -70,7 +69,7 @@ export function createLocalExecutor(hunt: Hunt, runner: Runner): SeedExecutor {
  */
 function buildControlSpec(spec: CompleteSpec): CompleteSpec | null {
   const [bug, secondBug] = spec.bugs;
-  if (!traitsOf(spec).isDeterministic || bug === undefined || secondBug !== undefined) return null;
+  if (!isSimulated(spec) || bug === undefined || secondBug !== undefined) return null;
   const aid = systemOf(spec).selfTest?.bugs.controlOf(bug) ?? null;
   return aid === null ? null : { ...spec, bugs: [aid] };
 }

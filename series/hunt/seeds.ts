@@ -6,7 +6,7 @@
 
 import { because } from '../../history/reasons/reason.ts';
 import { SEED_MAX } from '../../runtime/draw.ts';
-import { traitsOf } from '../../world/traits.ts';
+import { isSimulated } from '../../world/name.ts';
 import { isCounted } from '../purposes.ts';
 import { type JobExecutor, runSeries, type SeriesOptions } from '../series.ts';
 import { summarizeWithoutVerdict, type TrialSummary } from '../summary.ts';
@@ -42,8 +42,7 @@ export interface HuntLimits
 export async function runSeeds(hunt: Hunt, seedExecutor: SeedExecutor, limits: HuntLimits): Promise<HuntTally> {
   const { from, seedsMax, keepGoing = false, endsAt = () => true, tally, job, followUp, findsCanWait, cutoff } = limits;
   const end = Math.min(from + (seedsMax ?? Infinity), SEED_MAX + 1);
-  const { hasRealTime, isDeterministic } = traitsOf(hunt);
-  const { jobs, executor } = hasRealTime
+  const { jobs, executor } = !isSimulated(hunt)
     ? prioritizeSeeds(hunt, seedExecutor, end, limits)
     : { jobs: generateSimulatedJobs(hunt, from, end, seedExecutor.seedsPerJob), executor: seedExecutor };
   const isFirstPart = tally.trials === 0;
@@ -76,10 +75,10 @@ export async function runSeeds(hunt: Hunt, seedExecutor: SeedExecutor, limits: H
     ...limits,
     followUp: aged && followUp && findsCanWait ? aged.postpone(followUp) : followUp,
     // An experiment on the last simulated find must not take the processes' share.
-    jobsMin: hasRealTime ? 1 : 0,
+    jobsMin: isSimulated(hunt) ? 0 : 1,
     // A failure on processes may not recur, so there is no point in waiting for a lower seed.
     // Nor should one slow batch on a queue hold up the count of a hunt that keeps going.
-    inOrder: isDeterministic && (!keepGoing || seedExecutor.seedsPerJob === 1),
+    inOrder: isSimulated(hunt) && (!keepGoing || seedExecutor.seedsPerJob === 1),
     endsAt: (trial) => trial.outcome === 'violation' && !keepGoing && endsAt(trial),
   });
   return tally;

@@ -15,8 +15,8 @@ import { chooseDate } from '../../trial/spec/date.ts';
 import { namedSystem, type SpecNames, systemOf } from '../../trial/spec/definitions.ts';
 import { listPossibleFaults } from '../../trial/spec/possible-faults.ts';
 import { parseSpec } from '../../trial/spec/spec.ts';
+import type { WorldName } from '../../world/name.ts';
 import { ensureTracerBuilt } from '../../world/simulator/programs/build.ts';
-import type { WorldKind } from '../../world/traits.ts';
 import type { Runner } from '../runner.ts';
 import { GRACE_MS } from './budget.ts';
 import { CATALOGUE, hasScenario, listScenarioNames, requireKnownScenario, simulatedKindOf } from './catalogue.ts';
@@ -30,7 +30,7 @@ import type { HuntTarget } from './target.ts';
 
 export interface HuntPartsOptions extends HuntPlanOptions {
   /** The value of `--world`, if the user gave one. */
-  readonly world?: WorldKind | undefined;
+  readonly world?: WorldName | undefined;
   /** The planted bugs to enable. */
   readonly bugs: readonly string[];
   /** The value of `--scenario`. */
@@ -107,7 +107,7 @@ export async function planHuntParts(target: HuntTarget, runner: Runner, options:
 }
 
 /** Undefined if the hunt may use both worlds, or no world has the scenario. */
-function chooseWorldOfScenario(target: HuntTarget, scenario: string): WorldKind | undefined {
+function chooseWorldOfScenario(target: HuntTarget, scenario: string): WorldName | undefined {
   const canSimulate = hasBothWorlds(target) || chooseDefaultWorld(target) === 'simulator';
   if (!canSimulate) return 'processes';
   const isSimulated = hasScenario(simulatedKindOf(target), scenario);
@@ -203,7 +203,7 @@ function prepareSimulatedServers({ budgetMs = Infinity, seedsMax = Infinity, tal
 export function withoutSimulatorFaults(target: HuntTarget): HuntTarget {
   const { faults } = target;
   if (faults === undefined) return target;
-  const isPossible = (name: string, world: WorldKind): boolean =>
+  const isPossible = (name: string, world: WorldName): boolean =>
     listPossibleFaults({ ...withParsedOptions(target), world }, faults).includes(name);
   return {
     ...target,
@@ -219,7 +219,7 @@ function requireSimulator(refusal: string | null, { tally }: HuntPartsOptions): 
 }
 
 /** The part of a hunt that a trial belongs to. */
-export const huntPartOf = ({ main, onProcesses }: HuntParts, { world }: { readonly world: WorldKind }): Hunt =>
+export const huntPartOf = ({ main, onProcesses }: HuntParts, { world }: { readonly world: WorldName }): Hunt =>
   onProcesses?.world === world ? onProcesses : main;
 
 export const HARDLY_SERVED_MESSAGE = 'the program served in hardly any simulated seed; try --world processes';

@@ -16,7 +16,7 @@ import { reachedSiteOf } from '../../nemesis/crash-point.ts';
 import { compactsLogs, faultTraits } from '../../nemesis/lookup.ts';
 import type { FaultTraits } from '../../nemesis/traits.ts';
 import type { Oracle } from '../../trial/verdict/oracle.ts';
-import { traitsOf } from '../../world/traits.ts';
+import { isSimulated } from '../../world/name.ts';
 import { dedupeIdentities, isIdentical, isLoss } from './compare.ts';
 import type { IdentifiedAnomaly, TimeSpan } from './identity.ts';
 import { findProofSpan } from './proof-span.ts';
@@ -159,7 +159,7 @@ function readCause(record: TrialRecord, [from, to]: TimeSpan): CauseEvidence {
   // In a cluster, any fault may make the others go on without the node.
   if (cause !== 'none' && record.trial.nodes.length > 1) implied.push('disruption');
   // No experiment will follow, so a bug that needs no fault would get another id at each restart.
-  if (record.trial.world !== null && traitsOf(record.trial).hasRealTime) implied.push('none');
+  if (record.trial.world !== null && !isSimulated(record.trial)) implied.push('none');
   const isRelevant = (other: Cause): boolean => restartsNodes(other) || !restartsNodes(cause);
   const possible = sortHarshestFirst([...during.filter(isRelevant), ...implied]);
   const routine = record.verdict.coverage?.sites?.routine ?? [];

@@ -3,7 +3,7 @@
 import type { Blame } from '../../checker/verdict.ts';
 import type { ResultsDatabase } from '../../history/store/results-database.ts';
 import type { CompleteSpec } from '../../trial/spec/schema.ts';
-import type { WorldKind } from '../../world/traits.ts';
+import type { WorldName } from '../../world/name.ts';
 import type { ShrunkDescription } from '../describe-failure.ts';
 import type { Failure } from '../failure/failure.ts';
 import type { Listing } from '../failure/list.ts';
@@ -67,7 +67,7 @@ export interface InvestigationOptions {
   /** The most time for shrinking. Default: by the speed of its trials. */
   readonly shrinkMs?: number | undefined;
   /** Keeps the shrinking of a failure on processes to one world. */
-  readonly world?: WorldKind | undefined;
+  readonly world?: WorldName | undefined;
   /** Ends the experiment, once the failure comes down to such a cause. */
   readonly isKnownCause?: ExperimentLimits['isKnownCause'] | undefined;
   readonly onProgress?: ((stage: string, text: string, size?: TrialSize) => void) | undefined;

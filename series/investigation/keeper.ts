@@ -8,7 +8,7 @@ import type { ResultsDatabase } from '../../history/store/results-database.ts';
 import { anomalyTitleOf } from '../../reports/trial/sentence/anomaly-sentence.ts';
 import { summarizeAnomaly } from '../../reports/trial/sentence/short-verdict.ts';
 import { loadTrialData } from '../../trial/trial-report.ts';
-import { traitsOf } from '../../world/traits.ts';
+import { isSimulated } from '../../world/name.ts';
 import { findUndecidedCrash } from '../failure/failure.ts';
 import { buildSeedSpec } from '../hunt/hunt.ts';
 import type { HuntParts } from '../hunt/worlds.ts';
@@ -114,7 +114,7 @@ export class FindKeeper implements FollowUp {
     const seen = { ...summarized, identity: withStack ?? summarized.identity };
     if (find.errors.length === 0) find = await this.#experiment(find, seen);
     const symptom = { ...seen, cause: seen.cause && (readCause(find.experiment) ?? seen.cause) };
-    const group = findGroup(this.groups, symptom, traitsOf(run).isDeterministic) ?? this.#addGroup(symptom);
+    const group = findGroup(this.groups, symptom, isSimulated(run)) ?? this.#addGroup(symptom);
     const isBetter = needsExample(group, run) || (find.blame !== undefined && !group.example?.blame);
     if (isBetter && !looksNew) find = await this.#record(find);
     group.finds.push(run);
@@ -140,7 +140,7 @@ export class FindKeeper implements FollowUp {
     const group = findGroup(this.groups, symptom);
     if (group === undefined || needsExample(group, run)) return true;
     if (this.#listUngrouped(run.symptoms).length > 0) return true;
-    if (!traitsOf(run).isDeterministic || !lacksPrintedStack(symptom.identity)) return false;
+    if (!isSimulated(run) || !lacksPrintedStack(symptom.identity)) return false;
     return (
       this.kept.filter((one) => isIdentical(one.run?.symptoms?.[0], symptom.identity)).length < SILENT_CRASHES_STORED
     );

@@ -12,7 +12,8 @@ import { printNotes } from '../../trial/project/notes.ts';
 import { resolveEntry, specFieldsOf, type TestTarget, withoutUndefined } from '../../trial/project/project.ts';
 import { selfTestOf } from '../../trial/spec/choices.ts';
 import type { CompleteSpec } from '../../trial/spec/schema.ts';
-import { trialTraits } from '../../trial/spec/traits.ts';
+import { worldKindOf } from '../../trial/spec/world-kind.ts';
+import { isSimulated } from '../../world/name.ts';
 import { hashOf } from '../hash.ts';
 import { chooseDefaultWorld } from '../hunt/processes/plan.ts';
 import { runsSlowly } from '../slow-trials.ts';
@@ -58,10 +59,9 @@ export function buildCanaryItems(config: Config, day: number): CanaryItem[] {
       const canary = { ...given, system, world };
       const seed = below(draws(day, `nightly.canary.${name}`)(), SEED_LIMIT);
       const spec = buildCanarySpec({ canary, hunted: testedFields, seed }, 0);
-      const { hasRealTime, simulatesServers } = trialTraits(spec);
       const realTimeTries = given.bug === undefined ? CANARY_TRIES.system : CANARY_TRIES.plantedBug;
-      const simulatedTries = simulatesServers ? CANARY_TRIES.servers : CANARY_TRIES.inVirtualTime;
-      const tries = canary.tries ?? (hasRealTime ? realTimeTries : simulatedTries);
+      const simulatedTries = worldKindOf(spec) === 'servers' ? CANARY_TRIES.servers : CANARY_TRIES.inVirtualTime;
+      const tries = canary.tries ?? (isSimulated(spec) ? simulatedTries : realTimeTries);
       const id = `canary/${world}/${name.slice(0, 200)}/${expectedCheck}`;
       return {
         id,

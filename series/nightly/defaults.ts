@@ -8,7 +8,7 @@ import { type Config, configSchema, type Matrix } from '../../trial/project/conf
 import { listExtraMatrices } from '../../trial/project/default-trials.ts';
 import { specFieldsOf, withoutUndefined } from '../../trial/project/project.ts';
 import { namedSystem } from '../../trial/spec/definitions.ts';
-import { traitsOf } from '../../world/traits.ts';
+import { isSimulated } from '../../world/name.ts';
 import { chooseDefaultWorld } from '../hunt/processes/plan.ts';
 import { hasBothWorlds } from '../hunt/worlds.ts';
 import { sumEstimatesMs } from './budget.ts';
@@ -35,8 +35,8 @@ export function resolveHuntShare(config: Config, cells: readonly MatrixCell[]): 
   if (share !== undefined) return share;
   if ([config, ...cells.map(({ spec }) => spec)].every(isBuiltIn)) return HUNT_SHARE.builtIn;
   const target = specFieldsOf(resolveMainTarget(config));
-  const canSimulate = hasBothWorlds(target) || traitsOf({ world: chooseDefaultWorld(target) }).isDeterministic;
-  if (!canSimulate || traitsOf({ world }).hasRealTime) return HUNT_SHARE.least;
+  const canSimulate = hasBothWorlds(target) || isSimulated({ world: chooseDefaultWorld(target) });
+  if (!canSimulate || !isSimulated({ world })) return HUNT_SHARE.least;
   const freeShare = 1 - sumEstimatesMs(cells.map(shortenCell)) / config.budget;
   // Rounded down, so that the last combination still fits.
   return Math.max(HUNT_SHARE.least, Math.min(HUNT_SHARE.simulated, Math.ceil(100 * freeShare - 1) / 100));

@@ -9,7 +9,7 @@ import { listDefaultWorkloads } from '../../trial/project/default-trials.ts';
 import { printNotes } from '../../trial/project/notes.ts';
 import { resolveEntry, specFieldsOf, type TestTarget } from '../../trial/project/project.ts';
 import { namedSystem } from '../../trial/spec/definitions.ts';
-import { traitsOf } from '../../world/traits.ts';
+import { isSimulated } from '../../world/name.ts';
 import { hashOf } from '../hash.ts';
 import type { Hunt } from '../hunt/hunt.ts';
 import { planHunt } from '../hunt/processes/plan.ts';
@@ -66,12 +66,16 @@ export async function discoverWorkloads(
     const isDone = discoveries.some((done) => done.system === system && done.settings === settings);
     if (operations !== undefined || runsPrograms || isDone) continue;
     const { world } = matrix;
-    const { isDeterministic } = traitsOf(matrix);
-    const target = { ...specFieldsOf(tested), nodes: matrix.nodes?.[0], faults: [], ...(isDeterministic && { date }) };
+    const target = {
+      ...specFieldsOf(tested),
+      nodes: matrix.nodes?.[0],
+      faults: [],
+      ...(isSimulated(matrix) && { date }),
+    };
     const tally = new Tally();
     try {
       const plan = await planHunt(target, runner, { tally, signal }, world);
-      const hunt: Hunt = isDeterministic
+      const hunt: Hunt = isSimulated(matrix)
         ? { kind: 'servers', world: 'simulator', target, bugs: [], plan }
         : { kind: 'processes', world: 'processes', target, bugs: [], plan };
       discoveries.push({ system, settings, workloads: plan.workloads, hunt, tally });

@@ -14,8 +14,8 @@ import { fileStem } from '../../trial/spec/file-name.ts';
 import type { CompleteSpec, SpecInput } from '../../trial/spec/schema.ts';
 import { parseSpec } from '../../trial/spec/spec.ts';
 import { longestTrialMs, serviceWaitsMs, trialTimeLimitMs } from '../../trial/spec/time-limit.ts';
-import { trialTraits } from '../../trial/spec/traits.ts';
-import { traitsOf } from '../../world/traits.ts';
+import { worldKindOf } from '../../trial/spec/world-kind.ts';
+import { isSimulated } from '../../world/name.ts';
 import { listMatrixWorkloads } from './discover-workloads.ts';
 
 /** Overhead of a trial on processes: startup, healing, final reads, judging and the report. */
@@ -95,14 +95,14 @@ const GUESSED_FAILOVER_MS = 1000;
 /** The time to plan for a trial. A slow store also needs a failover to start, and one to recover. */
 export function estimateTrialMs(spec: CompleteSpec): number {
   const { failoverMs, runsPrograms } = systemOf(spec);
-  if (trialTraits(spec).simulatesServers) {
+  if (worldKindOf(spec) === 'servers') {
     const virtualMs = spec.timeMs + serviceWaitsMs(spec, failoverMs || GUESSED_FAILOVER_MS);
     const realPerVirtualMs =
       SERVER_COSTS.share + ((spec.ratePerSecond || SERVER_COSTS.fullRate) * SERVER_COSTS.operationMs) / 1000;
     return SIMULATED_ESTIMATE_MS + spec.nodes * SERVER_COSTS.startMs + Math.ceil(realPerVirtualMs * virtualMs);
   }
   // At a matrix's rate, simulated programs are not much quicker than real ones.
-  if (!traitsOf(spec).hasRealTime) return SIMULATED_ESTIMATE_MS + (runsPrograms ? spec.timeMs : 0);
+  if (isSimulated(spec)) return SIMULATED_ESTIMATE_MS + (runsPrograms ? spec.timeMs : 0);
   // Only a fault that lasts `until` a failover can extend the trial into its overtime.
   const overtimeMs = spec.schedule.some(({ until }) => until !== undefined) ? (spec.overtimeMs ?? 0) : 0;
   const waitsMs =
@@ -112,4 +112,4 @@ export function estimateTrialMs(spec: CompleteSpec): number {
 
 /** The real time that a slow but working trial may take. Simulated servers can be slower than their own clock. */
 export const longestRealMs = (spec: CompleteSpec): number =>
-  trialTraits(spec).simulatesServers ? trialTimeLimitMs(spec) : longestTrialMs(spec);
+  worldKindOf(spec) === 'servers' ? trialTimeLimitMs(spec) : longestTrialMs(spec);

@@ -8,7 +8,7 @@ import type { CanaryConfig } from '../../trial/project/config.ts';
 import type { SpecNames, WithDefinitions } from '../../trial/spec/definitions.ts';
 import type { CompleteSpec } from '../../trial/spec/schema.ts';
 import { storeKeyOf } from '../../trial/spec/store-key.ts';
-import type { WorldKind } from '../../world/traits.ts';
+import type { WorldName } from '../../world/name.ts';
 import type { CorpusEntry, UnloadableEntry } from '../corpus/corpus.ts';
 import type { HuntTarget } from '../hunt/target.ts';
 import type { TryRange } from '../repro/certainty.ts';
@@ -48,7 +48,7 @@ export interface Regression {
 /** A known bug that must be caught within `tries` seeds, to show that the checkers work. */
 export interface CanaryItem extends PlanItemBase {
   readonly kind: 'canary';
-  readonly canary: CanaryConfig & { readonly world: WorldKind };
+  readonly canary: CanaryConfig & { readonly world: WorldName };
   readonly hunted: HuntTarget;
   readonly seed: number;
   readonly tries: number;
@@ -75,7 +75,7 @@ export interface HuntItem extends PlanItemBase {
   readonly seed: number;
   readonly bugs: readonly string[];
   readonly hunted: HuntTarget;
-  readonly world: WorldKind;
+  readonly world: WorldName;
   /** Hunts in the simulator and on processes. Set for programs and servers, unless `hunt.world` is given. */
   readonly mayUseBothWorlds?: true;
   /** It would have used both, with a larger budget. */

@@ -11,7 +11,7 @@ import { InputError } from '../../trial/input-error.ts';
 import type { Config } from '../../trial/project/config.ts';
 import { chooseDate } from '../../trial/spec/date.ts';
 import { BUILT_IN_DEFINITIONS, type Definitions } from '../../trial/spec/definitions.ts';
-import { trialTraits } from '../../trial/spec/traits.ts';
+import { isTraced } from '../../trial/spec/world-kind.ts';
 import { hashOf } from '../hash.ts';
 import { sumEstimatesMs } from './budget.ts';
 import { buildCanaryItems } from './build-items.ts';
@@ -183,9 +183,9 @@ type NewItem = Exclude<PlanItem, { readonly kind: 'corpus' }>;
 
 /** Whether the item may run servers or programs in the simulator. */
 function needsDate(item: NewItem): boolean {
-  if (item.kind === 'trial') return trialTraits(item.spec).isTraced;
+  if (item.kind === 'trial') return isTraced(item.spec);
   const world = item.kind === 'canary' ? item.canary.world : item.mayUseBothWorlds ? 'simulator' : item.world;
-  return trialTraits({ ...item.hunted, world }).isTraced;
+  return isTraced({ ...item.hunted, world });
 }
 
 function withDate(item: NewItem, date: string | undefined): NewItem {

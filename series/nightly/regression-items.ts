@@ -14,7 +14,7 @@ import { specFieldsOf } from '../../trial/project/project.ts';
 import { type SpecNames, systemOf } from '../../trial/spec/definitions.ts';
 import { buildOriginalSpec } from '../../trial/spec/original.ts';
 import type { CompleteSpec } from '../../trial/spec/schema.ts';
-import { traitsOf } from '../../world/traits.ts';
+import { isSimulated } from '../../world/name.ts';
 import { CORPUS_DIRECTORY, type CorpusEntry, readCorpus } from '../corpus/corpus.ts';
 import { hashOf } from '../hash.ts';
 import { countOriginalRuns, countRuns, type TryRange } from '../repro/certainty.ts';
@@ -133,7 +133,7 @@ function listRunSpecs(entry: CorpusEntry, part?: TryRange): CompleteSpec[] {
   const plan = { tries: entry.tries ?? 1, nearbyTries: entry.nearbyTries, part };
   const list = (spec: CompleteSpec, { repeats, neighbours }: ReturnType<typeof countRuns>): CompleteSpec[] => {
     const fitted = fitSpecToFailover({ ...entry, spec });
-    const isStretched = (n: number): boolean => n >= repeats && traitsOf(spec).hasRealTime;
+    const isStretched = (n: number): boolean => n >= repeats && !isSimulated(spec);
     return Array.from({ length: repeats + neighbours }, (_, n) =>
       isStretched(n) ? buildNeighbourSpec(fitted, n - repeats + 1) : fitted,
     );
@@ -146,7 +146,7 @@ function listRunSpecs(entry: CorpusEntry, part?: TryRange): CompleteSpec[] {
 }
 
 function estimateRunMs({ runMs, tries = 1, spec: recorded }: CorpusEntry, spec: CompleteSpec): number {
-  const margin = traitsOf(spec).hasRealTime ? MARGIN.realTime : MARGIN.simulated;
+  const margin = isSimulated(spec) ? MARGIN.simulated : MARGIN.realTime;
   if (runMs !== undefined && spec.world === recorded.world)
     return Math.ceil((runMs * margin * spec.timeMs) / recorded.timeMs);
   if (runsSlowly(spec)) return estimateTrialMs(spec);

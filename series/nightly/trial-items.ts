@@ -9,7 +9,7 @@ import { below, draws, shuffle } from '../../runtime/draw.ts';
 import { InputError } from '../../trial/input-error.ts';
 import { systemOf } from '../../trial/spec/definitions.ts';
 import { parseSpec } from '../../trial/spec/spec.ts';
-import { traitsOf } from '../../world/traits.ts';
+import { isSimulated } from '../../world/name.ts';
 import { hashOf } from '../hash.ts';
 import { computeRoomMs, sumEstimatesMs, type TimeLeft } from './budget.ts';
 import { requireUniqueIds, SEED_LIMIT, SLACK_MS } from './build-items.ts';
@@ -71,7 +71,7 @@ export function buildTrialItems(given: readonly MatrixCell[], options: TrialPlan
 
 const leastMsOf = ({ spec, estimateMs }: MatrixCell): number => Math.min(spec.timeMs ?? Infinity, estimateMs);
 
-const isReal = ({ matrix }: MatrixCell): boolean => traitsOf(matrix).hasRealTime;
+const isReal = ({ matrix }: MatrixCell): boolean => !isSimulated(matrix);
 
 const listHarshFaults = ({ spec: { faults = [] } }: MatrixCell): string[] =>
   HARSH_FAULTS.flatMap(([effect, does]) => (faults.includes('all') || faults.some(does) ? effect : []));

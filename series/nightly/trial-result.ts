@@ -26,7 +26,7 @@ import { filesOf, type WithDefinitions } from '../../trial/spec/definitions.ts';
 import { parseStoredVerdict } from '../../trial/stored.ts';
 import { loadTrialData } from '../../trial/trial-report.ts';
 import { markBypassedFaults } from '../../trial/verdict/gaps.ts';
-import { traitsOf } from '../../world/traits.ts';
+import { isSimulated } from '../../world/name.ts';
 import type { Failure } from '../failure/failure.ts';
 import type { HuntTarget } from '../hunt/target.ts';
 import { fingerprintOf } from '../identity/fingerprint.ts';
@@ -78,7 +78,7 @@ export function exportTrialResult(
     seed: data.trial.seed,
     report: trial.reportPath === null ? null : exportReport(shown, paths, file),
     bundle,
-    ...(failed && { isExact: traitsOf(data.trial).isDeterministic }),
+    ...(failed && { isExact: isSimulated(data.trial) }),
     again: bundle === null ? rerunCommand : formatNextStep('found', bundle, ...fileFlags),
     measures: computeMeasures(data),
   };
@@ -96,7 +96,7 @@ export function exportEarlierTrial(id: string, trial: TrialRow, failure: Failure
     seed: trial.seed,
     report: exportReport(withFileFlags(data, fileFlags), paths, file),
     bundle,
-    isExact: traitsOf(trial).isDeterministic,
+    isExact: isSimulated(trial),
     again: formatNextStep('found', bundle, ...fileFlags),
   };
 }
@@ -182,7 +182,7 @@ function computeMeasures(data: TrialData): Measurements {
   const { trial, verdict, operations, faults } = data;
   const { overall, recoveries } = computeChartSeries(operations, faults, data.nodeEvents, trial.durationNs);
   const recovered = recoveries.flatMap(({ recoveredAfterNs }) => recoveredAfterNs ?? []);
-  const simulated = !traitsOf(trial).hasRealTime;
+  const simulated = isSimulated(trial);
   return {
     operations: verdict.statistics.operations,
     seeds: simulated ? 1 : 0,

@@ -17,7 +17,7 @@ import type { DriveResult } from '../../trial/phases/driver.ts';
 import type { SimulatedTrial } from '../../trial/simulated.ts';
 import type { CompleteSpec } from '../../trial/spec/schema.ts';
 import { clientNodesOf } from '../../trial/spec/spec.ts';
-import { trialTraits } from '../../trial/spec/traits.ts';
+import { worldKindOf } from '../../trial/spec/world-kind.ts';
 import { selectMainPhase } from '../../trial/verdict/figures.ts';
 import type { ScriptCall } from '../../workload/script/script.ts';
 import { isIdentical } from '../identity/compare.ts';
@@ -67,7 +67,7 @@ const PROOFS_MAX = 3;
 
 /** Other simulated trials are cheap enough for thousands of runs, and barely change when an operation is removed. */
 export const shrinksToScript = (spec: CompleteSpec): boolean =>
-  trialTraits(spec).simulatesServers || spec.script !== undefined;
+  worldKindOf(spec) === 'servers' || spec.script !== undefined;
 
 /** Undefined unless the run has an anomaly, and has reached its main phase. */
 export function freezeRun(spec: CompleteSpec, run: SimulatedTrial): FrozenRun | undefined {

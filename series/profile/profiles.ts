@@ -7,7 +7,7 @@ import type { Definitions } from '../../trial/spec/definitions.ts';
 import type { CompleteSpec } from '../../trial/spec/schema.ts';
 import { parseSpec } from '../../trial/spec/spec.ts';
 import { advisesOwnHosts } from '../../world/lifecycle/shared-host.ts';
-import { traitsOf } from '../../world/traits.ts';
+import { isSimulated } from '../../world/name.ts';
 import type { TrialSummary } from '../summary.ts';
 import { selectPreflightFields } from './preflight.ts';
 
@@ -52,6 +52,6 @@ export class Profiles {
 export const hasOwnFailure = ({ outcome, preflight }: Preflight): boolean =>
   (outcome === 'violation' || outcome === 'broken') && !preflight?.clientMismatch && !preflight?.refusal;
 
-const mayGetOwnHosts = (spec: CompleteSpec): boolean => spec.network === undefined && traitsOf(spec).isDeterministic;
+const mayGetOwnHosts = (spec: CompleteSpec): boolean => spec.network === undefined && isSimulated(spec);
 
 const nameStore = ({ system, options }: CompleteSpec): string => JSON.stringify([system, options]);

@@ -24,7 +24,7 @@ import { requireHostSupport } from '../../trial/spec/possible-faults.ts';
 import { specSchema } from '../../trial/spec/schema.ts';
 import { parseSpec } from '../../trial/spec/spec.ts';
 import { oracleSchema } from '../../trial/verdict/oracle.ts';
-import { WORLD_KINDS } from '../../world/traits.ts';
+import { WORLD_NAMES } from '../../world/name.ts';
 import { STEPS_MAX, stepSchema } from '../hunt/aged/steps.ts';
 import { runHunt, type SeedShare } from '../hunt/driver.ts';
 import { type Hunt, scenariosSchema } from '../hunt/hunt.ts';
@@ -96,7 +96,7 @@ const findingSchema = z.object({
 
 const summarySchema = z.object({
   seed: countSchema,
-  world: z.enum(WORLD_KINDS),
+  world: z.enum(WORLD_NAMES),
   scenario: nameSchema.optional(),
   outcome: z.enum(OUTCOMES),
   shape: nameSchema.nullable(),

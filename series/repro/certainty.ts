@@ -7,7 +7,8 @@
 import { pluralize } from '../../runtime/text.ts';
 import { PROCESS_TRIES } from '../../trial/repro-rate.ts';
 import type { CompleteSpec } from '../../trial/spec/schema.ts';
-import { trialTraits } from '../../trial/spec/traits.ts';
+import { worldKindOf } from '../../trial/spec/world-kind.ts';
+import { isSimulated } from '../../world/name.ts';
 
 /** While the bug was present, `same` of `tries` runs reproduced the failure. */
 export interface FailureRate {
@@ -38,11 +39,7 @@ const NEARBY_TRIES_ON_PROCESSES = 2;
  */
 const NEIGHBOURS_PER_TRY = 11;
 
-export function limitsOf(spec: CompleteSpec) {
-  const { isDeterministic, simulatesServers, isTraced } = trialTraits(spec);
-  if (!isDeterministic) return LIMITS.processes;
-  return simulatesServers ? LIMITS.servers : isTraced ? LIMITS.programs : LIMITS.hosted;
-}
+export const limitsOf = (spec: CompleteSpec) => LIMITS[worldKindOf(spec)];
 
 export interface TryRange {
   readonly from: number;
@@ -67,7 +64,7 @@ export function planTries(
   let tries = rate === undefined ? triesWithoutRate[confidence] : triesMin;
   while (rate !== undefined && tries < triesMax && computeDetectionChance(rate, tries) < CONFIDENCE[confidence])
     tries++;
-  if (trialTraits(spec).isDeterministic) return { tries };
+  if (isSimulated(spec)) return { tries };
   return { tries: tries + NEARBY_TRIES_ON_PROCESSES, nearbyTries: NEARBY_TRIES_ON_PROCESSES };
 }
 
@@ -75,7 +72,7 @@ export function planTries(
 export function countRuns(spec: CompleteSpec, { tries, nearbyTries = 0, part, cleanBefore = 0 }: TryPlan) {
   const from = part?.from ?? Math.min(cleanBefore, tries - 1);
   const end = part ? from + part.count : tries;
-  const nearbyFrom = trialTraits(spec).isDeterministic ? 1 : Math.max(1, tries - nearbyTries);
+  const nearbyFrom = isSimulated(spec) ? 1 : Math.max(1, tries - nearbyTries);
   return {
     repeats: Math.max(1, Math.min(end, nearbyFrom) - from),
     uncounted: from < nearbyFrom ? 0 : 1,

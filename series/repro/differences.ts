@@ -15,7 +15,7 @@ import { isRuntimeSetting } from '../../trial/environment/variable-safety.ts';
 import { collectProvenance, isRecordedByThisCode } from '../../trial/provenance.ts';
 import type { WithDefinitions } from '../../trial/spec/definitions.ts';
 import type { CompleteSpec } from '../../trial/spec/schema.ts';
-import { trialTraits } from '../../trial/spec/traits.ts';
+import { worldKindOf } from '../../trial/spec/world-kind.ts';
 import { parseStoredSpec, parseStoredVerdict } from '../../trial/stored.ts';
 import type { RepeatResult } from './repeat-trial.ts';
 
@@ -129,7 +129,7 @@ function diffVariables(
       `nodes got the recorded ${formatShortList(replaced.map((name) => `${name}=${variables[name]}`))}`,
     hasOnlyRecordedVariables && 'those of this shell change the trial, and were left out',
     (replaced.length > 0 || hasOnlyRecordedVariables) &&
-      !trialTraits(spec).simulatesServers &&
+      worldKindOf(spec) !== 'servers' &&
       '--set env.NAME=VALUE sets one',
     unset.length > 0 && `${unset.join(', ')} not set here`,
     unknown.length > 0 && `perhaps ${formatShortList(unknown)}, recorded without a value`,

@@ -7,7 +7,7 @@ import { readReproCounts } from '../../history/store/repro-counts.ts';
 import type { ResultsDatabase } from '../../history/store/results-database.ts';
 import type { TrialRow } from '../../history/store/stored-trial.ts';
 import { pluralize } from '../../runtime/text.ts';
-import { traitsOf } from '../../world/traits.ts';
+import { isSimulated } from '../../world/name.ts';
 import type { RecordedFailure } from '../failure/failure.ts';
 import { saveFailureRate } from '../failure/stored.ts';
 import { runsSlowly } from '../slow-trials.ts';
@@ -34,7 +34,7 @@ export function measureRate(failure: RecordedFailure, options: RateOptions, befo
   const { failures, runs } = sampleLimitsOf(failure);
   const triesIfFixed = failure.rate ? planTries(failure, 'high').tries : runs;
   const firstNeighbour = 1 + before.tries * limitsOf(spec).runsPerTry;
-  const specs = traitsOf(spec).isDeterministic ? (n: number) => buildNeighbourSpec(spec, firstNeighbour + n) : spec;
+  const specs = isSimulated(spec) ? (n: number) => buildNeighbourSpec(spec, firstNeighbour + n) : spec;
   return repeatTrial(specs, runs - before.tries, {
     ...options,
     failure,
@@ -52,7 +52,7 @@ export async function completeStoredRate(
   const { failures, runs } = sampleLimitsOf(failure);
   const counts = readReproCounts(database.directory, trial.id);
   // On processes, `repro` also stores the clean runs of fixed code.
-  const before = sumRates(counts.filter(({ same }) => same > 0 || traitsOf(trial).isDeterministic));
+  const before = sumRates(counts.filter(({ same }) => same > 0 || isSimulated(trial)));
   if (before.same >= failures || before.tries >= runs) return before;
   const onTry = (added: FailureRate): void => {
     const { same, tries } = sumRates([before, added]);

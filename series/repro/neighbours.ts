@@ -15,7 +15,8 @@ import { paramsOf } from '../../nemesis/scheduling/params.ts';
 import { systemOf } from '../../trial/spec/definitions.ts';
 import type { CompleteSpec } from '../../trial/spec/schema.ts';
 import { selectTestedFields } from '../../trial/spec/tested.ts';
-import { traitsOf } from '../../world/traits.ts';
+import { worldKindOf } from '../../trial/spec/world-kind.ts';
+import { isSimulated } from '../../world/name.ts';
 import { buildCalibrationSpec, CALIBRATION_LENGTHS_MS } from '../hunt/programs/plan.ts';
 import type { Runner } from '../runner.ts';
 import type { SeriesOptions } from '../series.ts';
@@ -47,8 +48,7 @@ const STRETCH_FACTORS = [1.75, 1, 1.5, 1.25, 2, 0.75];
 const PROCESS_STRETCH_FACTORS = [2, 1.5];
 
 /** Only for simulated Maelstrom programs can short calibration trials measure the election timeout. */
-const canMeasureFailover = (spec: CompleteSpec): boolean =>
-  traitsOf(spec).isDeterministic && systemOf(spec).runsPrograms === true;
+const canMeasureFailover = (spec: CompleteSpec): boolean => worldKindOf(spec) === 'programs';
 
 /** The time that the system needs to replace a leader: measured for simulated programs, and otherwise as it states. */
 export async function measureFailoverMs(spec: CompleteSpec, runner: Runner, { tally, signal }: SeriesOptions) {
@@ -118,7 +118,7 @@ export async function measureTimeScale(recorded: TimedScenario, runner: Runner, 
  * another order of events may need them.
  */
 export function buildNeighbourSpec(spec: CompleteSpec, n: number): CompleteSpec {
-  const factors = traitsOf(spec).isDeterministic ? STRETCH_FACTORS : PROCESS_STRETCH_FACTORS;
+  const factors = isSimulated(spec) ? STRETCH_FACTORS : PROCESS_STRETCH_FACTORS;
   const varied = varySpec(stretchSchedule(spec, factors[n % factors.length] ?? 1), n);
   // Unlike drawn operations, a script keeps its meaning under another seed, so every other neighbour keeps it.
   return spec.script !== undefined && n % 2 === 1 ? varied : restoreLoad(varied);

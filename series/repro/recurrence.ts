@@ -14,8 +14,8 @@
 import type { TrialOutcome } from '../../history/trial-records.ts';
 import { buildOriginalSpec } from '../../trial/spec/original.ts';
 import type { CompleteSpec } from '../../trial/spec/schema.ts';
-import { trialTraits } from '../../trial/spec/traits.ts';
-import { traitsOf } from '../../world/traits.ts';
+import { worldKindOf } from '../../trial/spec/world-kind.ts';
+import { isSimulated } from '../../world/name.ts';
 import { describeFailure } from '../describe-failure.ts';
 import { whyInconclusive, withoutIgnored } from '../evidence.ts';
 import type { RecordedFailure } from '../failure/failure.ts';
@@ -122,11 +122,10 @@ async function runStages(failure: RecordedFailure, options: RecurrenceOptions & 
   const original = buildOriginalSpec(spec);
   const planned = countRuns(spec, options);
   const deadline = performance.now() + (options.budgetMs ?? Infinity);
-  const { isDeterministic } = traitsOf(spec);
   const scaleOnProcesses = (trial: CompleteSpec) =>
-    isDeterministic ? trial : fitSpecToFailover({ ...failure, spec: trial });
+    isSimulated(spec) ? trial : fitSpecToFailover({ ...failure, spec: trial });
 
-  const repeats = isDeterministic ? (options.sampleSize ?? 1) : planned.repeats;
+  const repeats = isSimulated(spec) ? (options.sampleSize ?? 1) : planned.repeats;
   const onTry = reportTries('the recorded trial', repeats, options.onProgress);
   const recorded = await repeatTrial(scaleOnProcesses(spec), repeats, { ...options, failure, onTry });
   const stages = new Map<RerunStage, Pick<RepeatResult, 'trials'>>([['the recorded trial', recorded]]);
@@ -171,7 +170,7 @@ async function runStages(failure: RecordedFailure, options: RecurrenceOptions & 
         );
 
   // An inconclusive simulation would be so again, so a neighbour replaces it.
-  const neighbours = planned.neighbours + (isDeterministic && recorded.tries === 0 ? 1 : 0);
+  const neighbours = planned.neighbours + (isSimulated(spec) && recorded.tries === 0 ? 1 : 0);
   const scale =
     neighbours === 0 || isOver() ? scaleOnProcesses : await measureTimeScale(failure, runner, { tally, signal });
   const neighboursOf = (trial: CompleteSpec) => (n: number) =>
@@ -208,7 +207,7 @@ async function requireCrashSites(
   /** Says which of the failure's code no run has reached. */
   readonly untestedCode: string | null;
 }> {
-  if (!trialTraits(failure.spec).simulatesServers) return { cleanTries, untestedCode: null };
+  if (worldKindOf(failure.spec) !== 'servers') return { cleanTries, untestedCode: null };
   const { parent: tally, signal } = options;
   const isConclusive = (run: TrialSummary): boolean =>
     whyInconclusive(run, { ...failure, mayFaultsDiffer: true }) === null;

@@ -6,7 +6,8 @@
 import type { ResultsDatabase } from '../../history/store/results-database.ts';
 import { discardTrials } from '../../history/store/results-folder.ts';
 import type { CompleteSpec } from '../../trial/spec/schema.ts';
-import { trialTraits } from '../../trial/spec/traits.ts';
+import { isTraced } from '../../trial/spec/world-kind.ts';
+import { isSimulated } from '../../world/name.ts';
 import { recordAgain } from '../confirm/record-again.ts';
 import { type EvidenceRule, whyInconclusive, withoutIgnored } from '../evidence.ts';
 import { type FailureSignature, isSameFailure, needsFinalReads, needsNativeStack } from '../identity/compare.ts';
@@ -83,7 +84,6 @@ export async function repeatTrial(
     return spec.stopsEarly && failure?.ignored ? { ...spec, stopsEarly: false } : spec;
   };
   const first = specAt(0);
-  const { isDeterministic, isTraced } = trialTraits(first);
   const { runsPerTry, triesMin } = limitsOf(first);
   const tally = new Tally({ needed, parent, isConclusive: (run) => whyInconclusive(run, failure) === null });
   const isRecurrence = (run: TrialSummary): boolean =>
@@ -97,7 +97,7 @@ export async function repeatTrial(
 
   function* generateSpecs(): Generator<CompleteSpec> {
     // An inconclusive simulation would be so again, and is not replaced.
-    const runsMax = isDeterministic && isRepeat ? needed : runsPerTry * needed;
+    const runsMax = isSimulated(first) && isRepeat ? needed : runsPerTry * needed;
     const isHopeless = () => tally.trials >= runsPerTry * (tally.counted + Math.max(HOPELESS_TRIES, sampleSize));
     for (let n = 0; n < runsMax && !isHopeless(); n++) {
       const isSettled =
@@ -109,7 +109,7 @@ export async function repeatTrial(
     }
   }
   // A simulation can be run again to store it, so most need no record.
-  const isStored = !isDeterministic || (keepsRuns && isRepeat);
+  const isStored = !isSimulated(first) || (keepsRuns && isRepeat);
   const examines = options.isExcused !== undefined || needsNativeStack(failure);
   const failFast = !keepsRuns && !needsFinalReads(failure);
   // The report of a clean rerun names those that it missed.
@@ -119,7 +119,7 @@ export async function repeatTrial(
     first.world,
     isStored && options.database
       ? { purpose, examines, store: options.database(), origin, failFast }
-      : { purpose, examines, failFast: options.failFast, withExecution: isTraced && isRepeat },
+      : { purpose, examines, failFast: options.failFast, withExecution: isTraced(first) && isRepeat },
     isStored || options.isEnough ? () => atOnce : undefined,
   );
   await runSeries(generateSpecs(), executor, {

@@ -14,10 +14,10 @@ import { describeUnknownName, InputError } from '../../trial/input-error.ts';
 import { PROCESS_TRIES } from '../../trial/repro-rate.ts';
 import { mayHaveFinalFaults, withoutFinalFaults } from '../../trial/spec/final-faults.ts';
 import type { CompleteSpec } from '../../trial/spec/schema.ts';
-import { trialTraits } from '../../trial/spec/traits.ts';
+import { isTraced, worldKindOf } from '../../trial/spec/world-kind.ts';
 import { parseStoredVerdict } from '../../trial/stored.ts';
 import { findDifferingOperation } from '../../trial/verdict/rejudge.ts';
-import { traitsOf } from '../../world/traits.ts';
+import { isSimulated } from '../../world/name.ts';
 import type { RecordedFailure } from '../failure/failure.ts';
 import type { Runner } from '../runner.ts';
 import { copyMissingStacks } from '../stacks/copy-stacks.ts';
@@ -88,7 +88,7 @@ export async function reproduceTrial(
   const { recurrence, recorded, variants } = await runReruns(database, trial.id, spec, options);
 
   const { outcomes, interrupted } = recorded.tally;
-  const isComparable = traitsOf(spec).isDeterministic && outcomes.broken === 0 && !interrupted;
+  const isComparable = isSimulated(spec) && outcomes.broken === 0 && !interrupted;
   // Without its digest, an edited history shows only in a rerun of the same code. findMismatch reports that.
   const mayBeEdited = trial.historyDigest === null && !mayHaveChanged(record);
   const answersDigest =
@@ -117,7 +117,7 @@ export async function reproduceTrial(
   const context = { ...record, secondRun, sameTrace, decisiveRun, interrupted: signal.aborted };
   const mismatch = isCutShort ? null : findMismatch(database, recorded, context);
   // In-process nodes may share state between trials, and that can look like a violation. Separate programs cannot.
-  const violationStands = worstOutcome === 'violation' && mismatch?.isNondeterminism && trialTraits(spec).isTraced;
+  const violationStands = worstOutcome === 'violation' && mismatch?.isNondeterminism && isTraced(spec);
   const rerunId = recorded.trials[0]?.stored?.id;
   if (sameTrace && rerunId !== undefined) {
     copyCompletedEnvironment(database, trial.id, rerunId);
@@ -151,7 +151,7 @@ async function measureNearbyRate(
   { trial, changes }: TrialToReproduce,
   { failure, runner, signal, tries, threads, onProgress }: ReproduceOptions,
 ): Promise<FailureRate | null> {
-  if (failure === null || failure.rate !== undefined || !trialTraits(failure.spec).simulatesServers) return null;
+  if (failure === null || failure.rate !== undefined || worldKindOf(failure.spec) !== 'servers') return null;
   if (tries !== undefined || signal.aborted || changes.some(({ of }) => of === 'option')) return null;
   if (readReproCounts(database.directory, trial.id).length > 0) return null;
   const options = { runner, signal, onProgress, atOnce: threads, budgetMs: MEASURING_BUDGET_MS };
@@ -161,8 +161,7 @@ async function measureNearbyRate(
 async function runReruns(database: ResultsDatabase, repeatOf: string, spec: CompleteSpec, options: ReproduceOptions) {
   const { failure, runner, signal, tries, isCodeUnchanged, onProgress } = options;
   const kindsToOmit = resolveKindsToOmit(spec, options);
-  const { isDeterministic } = traitsOf(spec);
-  const plan = tries === undefined || isDeterministic ? planTries(failure ?? { spec }, 'normal') : { tries };
+  const plan = tries === undefined || isSimulated(spec) ? planTries(failure ?? { spec }, 'normal') : { tries };
   const repeats = tries ?? countRuns(spec, plan).repeats;
   const sampleSize = tries ?? Math.min(repeats, PROCESS_TRIES);
   const common = {
@@ -176,7 +175,7 @@ async function runReruns(database: ResultsDatabase, repeatOf: string, spec: Comp
     parent: options.tally,
     atOnce: options.threads,
   };
-  const progress = trialTraits(spec).simulatesServers ? explainFurtherRuns(plan.tries, options) : onProgress;
+  const progress = worldKindOf(spec) === 'servers' ? explainFurtherRuns(plan.tries, options) : onProgress;
   const recurrence =
     failure && (await decideRecurrence(failure, { ...common, ...plan, isCodeUnchanged, onProgress: progress }));
   const recorded =

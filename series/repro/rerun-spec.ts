@@ -18,14 +18,14 @@ import { systemOf, type WithDefinitions } from '../../trial/spec/definitions.ts'
 import type { CompleteSpec } from '../../trial/spec/schema.ts';
 import { parseSpec } from '../../trial/spec/spec.ts';
 import { asVerdict, parseStoredSpec } from '../../trial/stored.ts';
-import { traitsOf } from '../../world/traits.ts';
+import { isSimulated } from '../../world/name.ts';
 
 /** Throws InputError if the trial cannot run again. */
 export function buildRerunSpec(database: ResultsDatabase, trial: TrialRow & WithDefinitions): CompleteSpec {
   const spec = parseStoredSpec(trial);
   // A rerun that did not fail may have missed its targets, so it does not replace them.
   const isCleanRerun = trial.outcome !== 'violation' && spec.schedule.some(({ recorded }) => recorded !== undefined);
-  if (traitsOf(spec).isDeterministic || isCleanRerun) return spec;
+  if (isSimulated(spec) || isCleanRerun) return spec;
   const faults = database.readFaults(trial.id);
   // Without the roles of the faults' nodes, a rerun cannot tell whether it hit the same ones.
   const lacksRoles =

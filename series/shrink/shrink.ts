@@ -4,7 +4,7 @@ import type { Blame } from '../../checker/verdict.ts';
 import { abortAfter } from '../../runtime/abort-after.ts';
 import { withOriginal } from '../../trial/spec/original.ts';
 import type { CompleteSpec } from '../../trial/spec/schema.ts';
-import { trialTraits } from '../../trial/spec/traits.ts';
+import { worldKindOf } from '../../trial/spec/world-kind.ts';
 import type { Oracle } from '../../trial/verdict/oracle.ts';
 import { type FailureSignature, isSameFailure, lacksPrintedStack } from '../identity/compare.ts';
 import type { Runner } from '../runner.ts';
@@ -53,7 +53,7 @@ export interface SpecShrinkOptions extends ShrinkOptions {
 
 /** The budget stops the first run of servers. Other runs take milliseconds, so the shortest budget gives a result. */
 export const limitFirstRun = (spec: CompleteSpec, budgetMs: number, signal: AbortSignal): AbortSignal =>
-  trialTraits(spec).simulatesServers ? abortAfter(budgetMs, signal) : signal;
+  worldKindOf(spec) === 'servers' ? abortAfter(budgetMs, signal) : signal;
 
 /** The rest of the budget goes into a smaller trial, even if the needed faults are not proved by then. */
 const EXPERIMENT_SHARE = 0.5;
@@ -97,7 +97,7 @@ export async function shrinkSpec(spec: CompleteSpec, options: SpecShrinkOptions)
   };
   let result = await search();
   // Each native stack costs two more runs, so candidates get theirs only once the search has strayed to another crash.
-  if (result.best.spec !== spec && trialTraits(spec).simulatesServers && lacksPrintedStack(symptoms?.[0])) {
+  if (result.best.spec !== spec && worldKindOf(spec) === 'servers' && lacksPrintedStack(symptoms?.[0])) {
     const recorded = stackOf(failure);
     const shrunk = stackOf(await run(result.best.spec, signal, true));
     const isConfirmed = recorded !== undefined && shrunk === recorded;

@@ -4,9 +4,9 @@ import type { ResultsDatabase } from '../../history/store/results-database.ts';
 import { discardTrials } from '../../history/store/results-folder.ts';
 import { abortAfter } from '../../runtime/abort-after.ts';
 import type { CompleteSpec } from '../../trial/spec/schema.ts';
-import { trialTraits } from '../../trial/spec/traits.ts';
+import { worldKindOf } from '../../trial/spec/world-kind.ts';
 import { writeReport } from '../../trial/trial-report.ts';
-import { traitsOf } from '../../world/traits.ts';
+import { isSimulated } from '../../world/name.ts';
 import { recordAgain } from '../confirm/record-again.ts';
 import { reviseStoredTrial } from '../confirm/revise.ts';
 import { describeShrunkTrial, type ShrunkDescription } from '../describe-failure.ts';
@@ -53,8 +53,7 @@ export async function shrinkAndStore(
   options: StoreOptions,
 ): Promise<SimulatedShrinking> {
   const { store: database, runner, tally, sizeMax } = options;
-  const { simulatesServers } = trialTraits(spec);
-  const budgetMs = (simulatesServers ? SEARCH_SHARE : 1) * options.budgetMs;
+  const budgetMs = (worldKindOf(spec) === 'servers' ? SEARCH_SHARE : 1) * options.budgetMs;
   const timeUp = abortAfter(budgetMs, options.signal);
   const refuse = (problem: string): SimulatedShrinking => ({ simulated: null, problem });
   const original = originalId === null ? null : database.getTrial(originalId);
@@ -66,8 +65,7 @@ export async function shrinkAndStore(
   if (shrunk === null) return timeUp.aborted ? refuse(RUN_TOO_LONG) : { simulated: null };
   if (sizeMax && isSmaller(sizeMax, shrunk.after)) return refuse('its result was larger than the original trial');
   // A trial from processes gains by repeating exactly.
-  if ((original === null || traitsOf(original).isDeterministic) && !isGain(shrunk))
-    return { simulated: null, kept: shrunk };
+  if ((original === null || isSimulated(original)) && !isGain(shrunk)) return { simulated: null, kept: shrunk };
   const { traceHash, answersDigest, blame } = shrunk;
   const { kept, inexact } = await recordAgain(shrunk.spec, { traceHash, answersDigest }, runner, {
     tally,

@@ -21,7 +21,7 @@ import { endAsBroken, explainProcessExit } from '../../series/fatal-end.ts';
 import type { TrialEvent } from '../../series/summary.ts';
 import type { Definitions } from '../../trial/spec/definitions.ts';
 import { trialTimeLimitMs } from '../../trial/spec/time-limit.ts';
-import { traitsOf } from '../../world/traits.ts';
+import { isSimulated } from '../../world/name.ts';
 import type { EventLog } from '../events/event-log.ts';
 import { adviseFreeing, requireRoom } from '../full-disk.ts';
 import type { ServiceLimits } from '../options.ts';
@@ -309,7 +309,7 @@ export class JobRunner {
    */
   #markTrialBroken(number: number, { exitReason, stderrTail, wasKilled }: ExitWithoutResult): void {
     const { task, trial = null } = this.#parts.jobs.get(number) ?? {};
-    if (trial === null || task?.kind !== 'trial' || traitsOf(task.spec).isDeterministic) return;
+    if (trial === null || task?.kind !== 'trial' || isSimulated(task.spec)) return;
     const hung = because('item-hung', { why: 'its time was over' });
     const reason = wasKilled ? hung : explainProcessExit(exitReason, stderrTail.slice(-ERROR_CHARS_MAX));
     try {
@@ -379,7 +379,7 @@ function formatJobTag({ number, queuedAt }: Job): string {
  * rerun exactly. Besides, judging and rendering a long one would take as long as running it.
  */
 function computeGraceMs(task: Task): number {
-  return task.kind === 'trial' && traitsOf(task.spec).isDeterministic ? SIMULATED_GRACE_MS : Number.POSITIVE_INFINITY;
+  return task.kind === 'trial' && isSimulated(task.spec) ? SIMULATED_GRACE_MS : Number.POSITIVE_INFINITY;
 }
 
 /** Milliseconds of wall time after which a task's process is ended. */

@@ -17,9 +17,9 @@ import type { ReplicaWorld } from '../../cluster/replica-world.ts';
 import { MS } from '../../history/time-units.ts';
 import { draws } from '../../runtime/draw.ts';
 import { HOSTED_CAPABILITIES } from '../../world/capabilities.ts';
+import { isSimulated } from '../../world/name.ts';
 import { ADMIN_ABILITIES, type AdminOrder, type Operator } from '../../world/operator.ts';
 import { WORLD_MARKS } from '../../world/simulator/marks.ts';
-import { traitsOf } from '../../world/traits.ts';
 import { type HostedSystem, startHosted } from '../hosted-system.ts';
 import { withElectionSafetyCheck } from '../one-leader.ts';
 import type {
@@ -88,8 +88,7 @@ export const raft: TrialSystem = {
   worlds: { processes: ALL_CAPABILITIES, simulator: ALL_CAPABILITIES },
   start: (plan, settings, observer, watchOptions) => {
     // These two optimisations are off by default in the simulator, so that stored seeds keep their traces.
-    const { hasRealTime } = traitsOf(plan);
-    const { batching = hasRealTime, clientsKeepLeader = hasRealTime } = settings;
+    const { batching = !isSimulated(plan), clientsKeepLeader = !isSimulated(plan) } = settings;
     const hosted: HostedSystem<RaftProtocol> = {
       program: 'node.cjs',
       settings: { ...buildReplicaSettings(settings), batching },
@@ -105,7 +104,7 @@ export const raft: TrialSystem = {
         }),
     };
     // In the simulator, the invariant checker does this.
-    const checkingObserver = withElectionSafetyCheck(observer, watchOptions.invariants && hasRealTime);
+    const checkingObserver = withElectionSafetyCheck(observer, watchOptions.invariants && !isSimulated(plan));
     return startHosted(hosted, plan, settings, checkingObserver, watchOptions);
   },
 };

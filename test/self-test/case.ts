@@ -6,7 +6,7 @@
  * shrunk case that found a bug in found-cases/, because a seed draws another case whenever a list changes.
  */
 
-import type { WorldKind } from '../../world/traits.ts';
+import type { WorldName } from '../../world/name.ts';
 
 export const WORKLOADS = [
   'register',
@@ -310,7 +310,7 @@ export interface Case {
 
   readonly command: Command;
   /** Null, here and for `faults`, leaves the choice to Ordeal. */
-  readonly world: WorldKind | null;
+  readonly world: WorldName | null;
   /** The command runs a second time, on processes. */
   readonly inBothWorlds: boolean;
   readonly faults: readonly Fault[] | null;

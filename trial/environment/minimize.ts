@@ -14,7 +14,7 @@
 
 import { type EnvVariables, VARIABLE_NAME } from '../../world/environment.ts';
 import type { CompleteSpec } from '../spec/schema.ts';
-import { trialTraits } from '../spec/traits.ts';
+import { worldKindOf } from '../spec/world-kind.ts';
 import type { RecordedEnvironment } from './schema.ts';
 import {
   buildPaddingEnv,
@@ -102,7 +102,7 @@ export async function minimizeEnvironment(
   // For servers, the padding keeps the real names. Go puts all names into a hash table, which changes the order of its
   // other maps, and so what a server sends. A suspect's name is still replaced, because the program may only test
   // whether it is set.
-  const keptNames = trialTraits(spec).simulatesServers ? droppable.filter((name) => !suspects.includes(name)) : [];
+  const keptNames = worldKindOf(spec) === 'servers' ? droppable.filter((name) => !suspects.includes(name)) : [];
   const selectDropped = (kept: EnvVariables): EnvVariables =>
     filterVariables(inherited, (name) => !Object.hasOwn(kept, name));
   const encodeDroppedSizes = (kept: EnvVariables): string => encodePaddingSizes(selectDropped(kept), keptNames);

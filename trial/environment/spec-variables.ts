@@ -22,7 +22,7 @@ import {
 } from '../../world/environment.ts';
 import { projectRoot } from '../project/root.ts';
 import type { CompleteSpec } from '../spec/schema.ts';
-import { trialTraits } from '../spec/traits.ts';
+import { worldKindOf } from '../spec/world-kind.ts';
 import { isInstallPathVariable, isRiskyToUnset, isSafeToApply } from './variable-safety.ts';
 
 type SpecEnvironment = Pick<CompleteSpec, 'options' | 'environment'>;
@@ -37,7 +37,7 @@ export const filterVariables = (
 
 /** The variables of this process that a new trial's programs inherit. */
 export const getInheritedVariables = (spec: CompleteSpec): EnvVariables =>
-  trialTraits(spec).simulatesServers ? inheritedServerVariables() : inheritedVariables();
+  worldKindOf(spec) === 'servers' ? inheritedServerVariables() : inheritedVariables();
 
 /** The options `env.NAME`. Nodes run in directories of their own, so "./" stands for the project. */
 export function getExplicitVariables({ options = {} }: SpecEnvironment): EnvVariables {

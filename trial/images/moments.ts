@@ -8,7 +8,7 @@ import type { Moment } from '../../world/world.ts';
 import { getInheritedVariables, getSpecVariables } from '../environment/spec-variables.ts';
 import { filesOf } from '../spec/definitions.ts';
 import type { CompleteSpec } from '../spec/schema.ts';
-import { trialTraits } from '../spec/traits.ts';
+import { worldKindOf } from '../spec/world-kind.ts';
 
 /** Any other fault, such as a partition or a pause, has a state that an image lacks. */
 export function usesImages(spec: CompleteSpec): boolean {
@@ -16,7 +16,7 @@ export function usesImages(spec: CompleteSpec): boolean {
   return (
     (schedule.some(crashesClients) || findEarlyPoint(schedule) !== undefined) &&
     schedule.every((fault) => isRoundStep(fault) && (crashesNodes(fault) || compactsLogs(fault))) &&
-    trialTraits(spec).simulatesServers
+    worldKindOf(spec) === 'servers'
   );
 }
 

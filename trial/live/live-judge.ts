@@ -9,7 +9,7 @@ import { nameOfModel } from '../../checker/models/user/user-model.ts';
 import type { Anomaly } from '../../checker/verdict.ts';
 import type { FaultRecord } from '../../history/trial-records.ts';
 import { compiledPath } from '../../runtime/compiled.ts';
-import { traitsOf } from '../../world/traits.ts';
+import { isSimulated } from '../../world/name.ts';
 import { filesOf, modelOf, workloadOf } from '../spec/definitions.ts';
 import type { CompleteSpec } from '../spec/schema.ts';
 import { clockFaultsOf } from '../verdict/clock-faults.ts';
@@ -27,13 +27,13 @@ export function whyNoFailFast(spec: CompleteSpec): string | null {
 
 /** In the simulator, failing fast is part of the spec, so that a rerun stops at the same event. */
 export const withFailFast = (spec: CompleteSpec): CompleteSpec =>
-  traitsOf(spec).isDeterministic && canJudgeLive(spec) ? { ...spec, stopsEarly: true } : spec;
+  isSimulated(spec) && canJudgeLive(spec) ? { ...spec, stopsEarly: true } : spec;
 
 export const canJudgeLive = (spec: CompleteSpec): boolean => whyNotLive(spec) === null;
 
 function whyNotLive(spec: CompleteSpec): string | null {
   const model = modelOf(spec);
-  if (traitsOf(spec).isDeterministic) {
+  if (isSimulated(spec)) {
     if (spec.script !== undefined) return 'on a simulated script';
     // Only real time limits a user's code, and that must not decide where a simulated trial stops.
     if (typeof model !== 'string') return 'in the simulator with a model or judge function of your own';

@@ -15,7 +15,7 @@ import { currentLeader } from '../../nemesis/targets/targets.ts';
 import type { ClientAnswer } from '../../systems/running-system.ts';
 import { buildDelete } from '../../workload/operation-kinds.ts';
 import { usesImages } from '../images/moments.ts';
-import { trialTraits } from '../spec/traits.ts';
+import { worldKindOf } from '../spec/world-kind.ts';
 import { AgeingTurns, REST_NS } from './ageing-turns.ts';
 import type { TrialClient, TrialContext } from './clients.ts';
 import { LastWrites } from './last-writes.ts';
@@ -60,7 +60,7 @@ export class ClientTurns {
     this.ageing = usesImages(spec) ? new AgeingTurns(trial) : null;
     this.#lastWrites = phase.hasRush && isRegister && isAdjustable ? new LastWrites() : null;
     this.#following = mayFollowLeader(trial) ? new LeaderFollowing(clients.nodes) : null;
-    const sparesOperations = spec.examineReplicas !== undefined && trialTraits(spec).simulatesServers;
+    const sparesOperations = spec.examineReplicas !== undefined && worldKindOf(spec) === 'servers';
     this.#writeOnce = writesOnce ? new WriteOnceChecks(() => currentLeader(system), sparesOperations) : null;
   }
 

@@ -31,7 +31,7 @@ import { systemOf } from '../spec/definitions.ts';
 import { mayDelete } from '../spec/deletes.ts';
 import { holdMsOf } from '../spec/hold-time.ts';
 import type { CompleteSpec } from '../spec/schema.ts';
-import { trialTraits } from '../spec/traits.ts';
+import { hasServers } from '../spec/world-kind.ts';
 import { Clients, type DriverRecorder, type TrialContext } from './clients.ts';
 import { awaitCallback, type Coroutine, runCoroutine } from './coroutine.ts';
 import { Deadlines } from './deadlines.ts';
@@ -264,12 +264,11 @@ export class Driver {
     const { spec, system, clients } = this.#trial;
     const { clock } = system.world;
     const result = this.#result;
-    const { startsFaultFree } = trialTraits(spec);
     if (spec.clientsAfterMs === null && !spec.idle) {
       // In most systems a node that refuses clients may just be a follower, so the preflight decides.
       result.neverServed = !(yield* connectClients(this.#trial)) && system.connectingProvesService;
-      if (startsFaultFree && result.neverServed) return;
-      if (startsFaultFree || spec.onlyPreflight) yield* this.#runPreflight();
+      if (hasServers(spec) && result.neverServed) return;
+      if (hasServers(spec) || spec.onlyPreflight) yield* this.#runPreflight();
     }
     if (this.#hasFailed()) return;
     if (!spec.idle && !result.neverServed) yield* this.#applyShapes();
@@ -279,7 +278,7 @@ export class Driver {
     const { traffic } = system;
     if (traffic !== undefined) yield* awaitCallback((done) => traffic.settle(done));
     this.#sentBefore = traffic?.sent ?? 0;
-    if (startsFaultFree) this.#scheduleShardingCheck();
+    if (hasServers(spec)) this.#scheduleShardingCheck();
 
     this.#phase = 'ordeal';
     result.firstMainIndex = clients.invoked;
@@ -496,7 +495,7 @@ export class Driver {
 
   /** Where the system's invariants watch each node, one new connection is proof enough. */
   #provesByConnecting(): boolean {
-    return this.#trial.system.connectingProvesService && trialTraits(this.#trial.spec).showsNodeState;
+    return this.#trial.system.connectingProvesService && !hasServers(this.#trial.spec);
   }
 
   #intactNodes(): NodeId[] {

@@ -19,7 +19,7 @@ import type { NodeId } from '../../world/world.ts';
 import { systemOf } from '../spec/definitions.ts';
 import { isWorthFinalFaults, testsPromisedFailover } from '../spec/final-faults.ts';
 import { faultsOf, whyNotOnSystem } from '../spec/system-faults.ts';
-import { trialTraits } from '../spec/traits.ts';
+import { hasServers } from '../spec/world-kind.ts';
 import type { TrialContext } from './clients.ts';
 import { awaitCallback, type Coroutine, sleep } from './coroutine.ts';
 import type { OutageClock } from './outages/outage-clock.ts';
@@ -110,7 +110,7 @@ export class FinalFaults {
   /** Without rounds, only this failover can show that a majority serves, writes too. */
   #provesMajority(): boolean {
     const { spec } = this.#trial;
-    return testsPromisedFailover(spec) && !trialTraits(spec).recoversSlowly;
+    return testsPromisedFailover(spec) && !hasServers(spec);
   }
 
   *#killDuring(params: FaultTarget, downtime: Downtime): Coroutine<RecoveryOutage | null> {

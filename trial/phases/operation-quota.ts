@@ -4,7 +4,7 @@
  */
 
 import { MS } from '../../history/time-units.ts';
-import { traitsOf } from '../../world/traits.ts';
+import { isSimulated } from '../../world/name.ts';
 import { hasPickedOperations } from '../spec/script.ts';
 import type { TrialContext } from './clients.ts';
 
@@ -16,7 +16,7 @@ const QUOTA = { share: 0.5, max: 100 };
  * nothing has succeeded for the recovery time, because the store may be down for good.
  */
 export function watchOperationQuota({ spec, system, clients }: TrialContext): () => boolean {
-  const isEnabled = process.env.ORDEAL_SLOW_MACHINE === '1' && traitsOf(spec).hasRealTime;
+  const isEnabled = process.env.ORDEAL_SLOW_MACHINE === '1' && !isSimulated(spec);
   if (!isEnabled || spec.idle || hasPickedOperations(spec)) return () => false;
   const { clock } = system.world;
   const { counts } = clients;

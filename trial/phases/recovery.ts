@@ -7,7 +7,7 @@ import { isCompareAndSet, isDelete } from '../../history/declarations/questions.
 import { MS } from '../../history/time-units.ts';
 import type { NodeId } from '../../world/world.ts';
 import { systemOf } from '../spec/definitions.ts';
-import { trialTraits } from '../spec/traits.ts';
+import { hasServers } from '../spec/world-kind.ts';
 import type { TrialClient, TrialContext } from './clients.ts';
 import { awaitCallback, type Coroutine } from './coroutine.ts';
 import type { Majority } from './outages/majority.ts';
@@ -208,7 +208,7 @@ function* awaitSingleLeader({ spec, system, deadlines }: TrialContext, since: nu
   const isUnsettled = (): boolean | undefined => {
     const [leader] = leadersOf(system);
     committed ||= leader?.commitIndex ?? 0;
-    return hasRivalLeaders(system) || (trialTraits(spec).showsNodeState && leader?.voters.some(isBehind));
+    return hasRivalLeaders(system) || (!hasServers(spec) && leader?.voters.some(isBehind));
   };
   yield* deadlines.poll(() => isUnsettled() || null, { since, pauseNs: () => CATCH_UP_PAUSE_NS });
 }

@@ -12,7 +12,7 @@ import { validatedDescriptionSchema } from '../../systems/define/yaml/validate.t
 import { SYSTEMS } from '../../systems/registry.ts';
 import { WORKLOADS } from '../../workload/registry.ts';
 import { NETWORK_MODES } from '../../world/hosts.ts';
-import { WORLD_KINDS } from '../../world/traits.ts';
+import { WORLD_NAMES } from '../../world/name.ts';
 import { describeUnknownName } from '../input-error.ts';
 import { plantedBugs } from '../spec/choices.ts';
 import type { WithDefinitions } from '../spec/definitions.ts';
@@ -69,7 +69,7 @@ const matrixSchema = z.strictObject({
     .describe('Used in the names of its trials: lowercase letters, digits and dashes.'),
   ...targetFields,
   expect,
-  world: z.enum(WORLD_KINDS).default('processes').describe('Where its trials run.'),
+  world: z.enum(WORLD_NAMES).default('processes').describe('Where its trials run.'),
   workloads: z
     .array(workload)
     .min(1)
@@ -125,7 +125,7 @@ const canaryFieldsSchema = z.strictObject({
     .literal('violation')
     .default('violation')
     .describe('A canary must end in a violation. If it does not, the nightly run is broken.'),
-  world: z.enum(WORLD_KINDS).optional().describe('Where it runs. Default: the simulator, if the system runs in it.'),
+  world: z.enum(WORLD_NAMES).optional().describe('Where it runs. Default: the simulator, if the system runs in it.'),
   by: z
     .enum(VIOLATION_KINDS)
     .default('linearizability')
@@ -220,7 +220,7 @@ export const configSchema = z.strictObject({
         .optional()
         .describe('The longest that a trial may last. Default: `5s`; on processes, longer if failovers are slow.'),
       world: z
-        .enum(WORLD_KINDS)
+        .enum(WORLD_NAMES)
         .optional()
         .describe(
           'Where it hunts. Default: both for servers and Maelstrom nodes that the simulator can run; the simulator for hosted nodes.',

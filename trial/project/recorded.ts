@@ -12,7 +12,7 @@ import type { Json } from '../../history/operation.ts';
 import type { TrialRow } from '../../history/store/stored-trial.ts';
 import { quoteForUserShell } from '../../runtime/shell-quoting.ts';
 import { NETWORK_MODES } from '../../world/hosts.ts';
-import { traitsOf, WORLD_KINDS } from '../../world/traits.ts';
+import { isSimulated, WORLD_NAMES } from '../../world/name.ts';
 import { isImportedHistory } from '../imported/history-source.ts';
 import { InputError } from '../input-error.ts';
 import { chooseDate } from '../spec/date.ts';
@@ -153,10 +153,10 @@ export async function loadSpec(input: unknown, flags: ProjectFlags = {}, flagOf?
   const spec = await resolveAndLoad(written, layer, project, flags, () => undefined, flagOf);
   // On processes, a spec that names no network takes the project's.
   const { config } = project;
-  const { data: world = 'processes' } = z.enum(WORLD_KINDS).safeParse(written.world);
+  const { data: world = 'processes' } = z.enum(WORLD_NAMES).safeParse(written.world);
   const takesProjectNetwork =
     spec.network === undefined &&
-    !traitsOf({ world }).isDeterministic &&
+    !isSimulated({ world }) &&
     config.network === 'namespaces' &&
     (config.system === undefined || targetsOf(config).some(({ system }) => isSameName('system', system, spec.system)));
   return takesProjectNetwork ? { ...spec, network: config.network } : spec;

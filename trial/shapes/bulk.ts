@@ -19,7 +19,7 @@ import { type AnsweredCall, PROBE_PAUSE_NS, type ServingNodeCounts } from '../ph
 import { countRequiredNodes, readThroughEachNode, type UnreadableData } from '../phases/replica-reads.ts';
 import { allowsStaleReads } from '../spec/expect.ts';
 import { BULK_CHECK_MS, BULK_LOAD_MS } from '../spec/time-limit.ts';
-import { hasBackgroundFaults } from '../spec/traits.ts';
+import { hasBackgroundFaults } from '../spec/world-kind.ts';
 import type { BulkResult } from './findings.ts';
 import { type FailedCall, insist, type ShapeFailure, unlessOk } from './insist.ts';
 import { describeLengths, limitsOf, roomForBulkKeys, suggestLimits } from './limits.ts';

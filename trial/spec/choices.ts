@@ -3,7 +3,7 @@
 import { BUILT_IN_FAULTS } from '../../nemesis/registry.ts';
 import { DEFAULT_SYSTEM, SYSTEMS } from '../../systems/registry.ts';
 import type { PlantedBug, SelfTest } from '../../systems/running-system.ts';
-import { WORLD_KINDS, type WorldKind } from '../../world/traits.ts';
+import { WORLD_NAMES, type WorldName } from '../../world/name.ts';
 import { BUILT_IN_DEFINITIONS } from './definitions.ts';
 import { listSupportedFaults, listSupportedWorkloads } from './supported.ts';
 import { listFaultKinds } from './system-faults.ts';
@@ -14,7 +14,7 @@ export interface NamedChoice {
 }
 
 export interface TrialChoices {
-  readonly worlds: readonly WorldKind[];
+  readonly worlds: readonly WorldName[];
   readonly workloads: readonly NamedChoice[];
   readonly faults: readonly NamedChoice[];
   readonly bugs: readonly NamedChoice[];
@@ -43,11 +43,11 @@ export function listTrialChoices(name?: string, definitions = BUILT_IN_DEFINITIO
     summary: what,
   }));
   const system = name === undefined ? undefined : definitions.systems.get(name);
-  if (system === undefined) return { worlds: WORLD_KINDS, workloads, faults, bugs };
+  if (system === undefined) return { worlds: WORLD_NAMES, workloads, faults, bugs };
   const supportedWorkloads = listSupportedWorkloads(system, definitions);
   const supportedFaults = listSupportedFaults(system);
   return {
-    worlds: WORLD_KINDS.filter((world) => system.worlds[world] !== undefined),
+    worlds: WORLD_NAMES.filter((world) => system.worlds[world] !== undefined),
     workloads: workloads.filter((entry) => supportedWorkloads.includes(entry.name)),
     faults: listFaultKinds(system, 'processes')
       .map(toChoice)

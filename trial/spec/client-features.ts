@@ -6,7 +6,7 @@
 import { type SpecNames, workloadOf } from './definitions.ts';
 import { deletesByDefault } from './deletes.ts';
 import type { Spec } from './schema.ts';
-import { trialTraits } from './traits.ts';
+import { hasServers } from './world-kind.ts';
 
 type ClientFeatures = Pick<Spec, 'readers' | 'bursts' | 'deletes' | 'renewals'>;
 
@@ -15,11 +15,10 @@ export function chooseClientFeatures(
   spec: SpecNames & ClientFeatures & Pick<Spec, 'world' | 'schedule' | 'faults'>,
 ): ClientFeatures {
   const { readers = true, bursts = true, deletes = true, renewals = true } = spec;
-  const { recoversSlowly } = trialTraits(spec);
   const hasNewClients = spec.schedule === null;
   return {
-    ...(hasNewClients && recoversSlowly && spec.faults.length > 0 && { readers }),
-    ...(hasNewClients && recoversSlowly && { bursts }),
+    ...(hasNewClients && hasServers(spec) && spec.faults.length > 0 && { readers }),
+    ...(hasNewClients && hasServers(spec) && { bursts }),
     ...(hasNewClients && deletesByDefault(spec) && { deletes }),
     ...(workloadOf(spec).traits.expiry === 'allowed' && { renewals }),
   };

@@ -2,7 +2,7 @@
 
 import { findBuiltInModel } from '../../checker/models/registry.ts';
 import { isDelete } from '../../history/declarations/questions.ts';
-import { traitsOf } from '../../world/traits.ts';
+import { isSimulated } from '../../world/name.ts';
 import { modelOf, type SpecNames, systemOf, workloadOf } from './definitions.ts';
 import type { Spec } from './schema.ts';
 
@@ -17,7 +17,7 @@ export const supportsDelete = (model: ReturnType<typeof modelOf>): boolean =>
 export function deletesByDefault(spec: SpecNames & Pick<Spec, 'world'>): boolean {
   const { operations, selfTest } = systemOf(spec);
   // Only the built-in cluster has `selfTest`.
-  if (selfTest !== undefined && traitsOf(spec).isDeterministic) return false;
+  if (selfTest !== undefined && isSimulated(spec)) return false;
   return workloadOf(spec).traits.deletePercent > 0 && (operations?.has('delete') ?? true);
 }
 

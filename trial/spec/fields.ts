@@ -6,7 +6,7 @@
 import { isDeepStrictEqual } from 'node:util';
 import { ordealCommand } from '../../runtime/shell-quoting.ts';
 import { NETWORK_MODES } from '../../world/hosts.ts';
-import { traitsOf, WORLD_KINDS } from '../../world/traits.ts';
+import { isSimulated, WORLD_NAMES } from '../../world/name.ts';
 import { type OptionOverrides, withoutUndefined } from '../project/project.ts';
 import { deletesByDefault } from './deletes.ts';
 import {
@@ -85,7 +85,7 @@ export const FIELDS = {
     print: (names: string[], flag) => [flag, names.join() || 'none'],
   },
   seed: { flag: '--seed <n>', help: 'random seed (default: a new one, which is printed)', ...integer },
-  world: { flag: '--world <kind>', help: `where it runs: ${WORLD_KINDS.join(' or ')} (default: processes)` },
+  world: { flag: '--world <kind>', help: `where it runs: ${WORLD_NAMES.join(' or ')} (default: processes)` },
   network: {
     flag: '--network <kind>',
     help: "proxies: the nodes share a host, and Ordeal's proxies link them; namespaces: each node has its own address and host name (default: the system's, or proxies)",
@@ -211,7 +211,7 @@ export function formatRunCommand(given: CompleteSpec): string {
   // A spec with a schedule has no readers, bursts or deletes unless it says so, but a command would have them.
   const plainClients = { ...(given.faults.length > 0 && { readers: false }), bursts: false };
   const spec = {
-    ...(traitsOf(given).hasRealTime && plainClients),
+    ...(!isSimulated(given) && plainClients),
     ...(deletesByDefault(given) && { deletes: false }),
     ...given,
   };

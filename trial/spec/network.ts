@@ -3,7 +3,7 @@
 import { ADD_NAMESPACES } from '../../history/reasons/peers.ts';
 import { whyNoPrivateNetwork } from '../../runtime/process/private-network.ts';
 import type { NetworkMode } from '../../world/hosts.ts';
-import { traitsOf } from '../../world/traits.ts';
+import { isSimulated } from '../../world/name.ts';
 import { InputError } from '../input-error.ts';
 import { type SpecNames, systemOf } from './definitions.ts';
 import type { Spec } from './schema.ts';
@@ -31,8 +31,7 @@ export function resolveNetwork(spec: SpecInWorld, isStored = false): NetworkMode
 }
 
 /** Whether the trial needs Linux namespaces. The simulator only models them. */
-export const needsPrivateNetwork = (spec: SpecInWorld): boolean =>
-  spec.network === 'namespaces' && !traitsOf(spec).isSelfContained;
+export const needsPrivateNetwork = (spec: SpecInWorld): boolean => spec.network === 'namespaces' && !isSimulated(spec);
 
 /** Asking takes several processes, so a success is remembered. */
 let hasMadeNamespaces = false;

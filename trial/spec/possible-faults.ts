@@ -7,7 +7,7 @@ import type { Fault } from '../../nemesis/fault.ts';
 import { ALL_FAULTS, DEFAULT_FAULTS, HUNT_FAULTS, SERVER_HUNT_FAULTS } from '../../nemesis/lists.ts';
 import type { TrialSystem } from '../../systems/running-system.ts';
 import type { Capability, HostRequirement } from '../../world/capabilities.ts';
-import type { WorldKind } from '../../world/traits.ts';
+import type { WorldName } from '../../world/name.ts';
 import { describeUnknownName, InputError } from '../input-error.ts';
 import { type SpecNames, systemOf } from './definitions.ts';
 import { requireNetworkSupport } from './network.ts';
@@ -110,7 +110,7 @@ export function chooseDefaultFaults(spec: SpecInWorld & Pick<Spec, 'workload'>):
 }
 
 /** Throws InputError for a world that the system does not run in. */
-export function capabilitiesOf(system: TrialSystem, world: WorldKind): ReadonlySet<Capability> {
+export function capabilitiesOf(system: TrialSystem, world: WorldName): ReadonlySet<Capability> {
   const capabilities = system.worlds[world];
   if (capabilities !== undefined) return capabilities;
   const why = system.whyNotSimulated === undefined ? '' : `: ${system.whyNotSimulated}`;

@@ -13,7 +13,7 @@ import { raftSettingsSchema } from '../../systems/raft/settings.ts';
 import { DEFAULT_SYSTEM } from '../../systems/registry.ts';
 import { scriptCallSchema } from '../../workload/script/script.ts';
 import { NETWORK_MODES } from '../../world/hosts.ts';
-import { WORLD_KINDS } from '../../world/traits.ts';
+import { WORLD_NAMES } from '../../world/name.ts';
 import { environmentSchema } from '../environment/schema.ts';
 import { DATE_ADVICE, isValidDate } from './date.ts';
 import type { Definitions, WithDefinitions } from './definitions.ts';
@@ -34,7 +34,7 @@ export const specSchema = z.strictObject({
   /** The scenario of the hunt that drew it. It is only a label. */
   scenario: z.string().max(100).optional(),
   /** Whether the nodes run as real processes or in the simulator. */
-  world: z.enum(WORLD_KINDS).default('processes'),
+  world: z.enum(WORLD_NAMES).default('processes'),
   /** The system under test: a name or a file. */
   system: z.string().default(DEFAULT_SYSTEM),
   /** The system's options, from `--set`. */

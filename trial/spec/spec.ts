@@ -36,7 +36,7 @@ import { computeScriptDefaults, requireValidScript } from './script.ts';
 import { requireSupportedWorkload } from './supported.ts';
 import { faultNames, faultsOf, listRoleFaultNames } from './system-faults.ts';
 import { defaultLength, defaultRecoveryMs, drawTimedSchedule, givenRecoveryMs } from './timing.ts';
-import { trialTraits } from './traits.ts';
+import { isTraced, worldKindOf } from './world-kind.ts';
 
 const PROBLEMS_MAX = 20;
 
@@ -98,7 +98,7 @@ function parseFields(input: unknown, nameOf: NameOf): ParsedFields {
 
 /** Each trial under the tracer gets a date, and no other keeps one. */
 function settleDate({ date, ...spec }: ParsedFields): ParsedFields {
-  if (!trialTraits(spec).isTraced) return spec;
+  if (!isTraced(spec)) return spec;
   return { ...spec, date: chooseDate(date) };
 }
 
@@ -184,7 +184,7 @@ function computeDefaults(spec: ParsedFields, given: SpecInput, system: TrialSyst
 /** The operations per second of a trial whose user gave no rate. */
 export function defaultRate(spec: SpecNames & Pick<Spec, 'world'>): number {
   const { ratePerSecond = DEFAULT_RATE } = workloadOf(spec);
-  return trialTraits(spec).simulatesServers
+  return worldKindOf(spec) === 'servers'
     ? Math.min(ratePerSecond || SIMULATED_SERVER_RATE, SIMULATED_SERVER_RATE)
     : ratePerSecond;
 }

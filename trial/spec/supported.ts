@@ -2,7 +2,7 @@
 
 import type { TrialSystem } from '../../systems/running-system.ts';
 import type { KnownWorkload } from '../../workload/registry.ts';
-import { WORLD_KINDS, type WorldKind } from '../../world/traits.ts';
+import { WORLD_NAMES, type WorldName } from '../../world/name.ts';
 import { InputError } from '../input-error.ts';
 import { BUILT_IN_DEFINITIONS } from './definitions.ts';
 import { faultsOf, whyNotOnSystem } from './system-faults.ts';
@@ -24,8 +24,8 @@ export function listSupportedWorkloads(
 }
 
 /** Lists the faults that the system supports in `world`. If `world` is omitted, any world counts. */
-export function listSupportedFaults(system: TrialSystem, world?: WorldKind): string[] {
-  const worlds = WORLD_KINDS.filter((kind) => system.worlds[kind] !== undefined && kind === (world ?? kind));
+export function listSupportedFaults(system: TrialSystem, world?: WorldName): string[] {
+  const worlds = WORLD_NAMES.filter((kind) => system.worlds[kind] !== undefined && kind === (world ?? kind));
   const supported = worlds.flatMap((kind) =>
     [...faultsOf(system, kind).values()].filter((fault) => whyNotOnSystem(fault, system, kind) === null),
   );

@@ -6,10 +6,11 @@ import { stepBackNsOf } from '../../nemesis/faults/machine/wall-clock.ts';
 import { shiftsClocks } from '../../nemesis/lookup.ts';
 import { paramsOf } from '../../nemesis/scheduling/params.ts';
 import { SERVICE_PERIOD_NS } from '../../nemesis/scheduling/service-wait.ts';
+import { isSimulated } from '../../world/name.ts';
 import { systemOf } from './definitions.ts';
 import { countFinalFaults } from './final-faults.ts';
 import type { CompleteSpec } from './schema.ts';
-import { trialTraits } from './traits.ts';
+import { worldKindOf } from './world-kind.ts';
 
 /** The preflight, the recovery and the final reads may each take `recoveryMs`. */
 const WAITING_PHASES = 3;
@@ -101,9 +102,8 @@ const SERVERS = { slowdown: 3, startMs: 15_000, operationMs: 100, fullRate: 5000
 
 /** The wall time after which a trial is taken to hang. */
 export function trialTimeLimitMs(spec: CompleteSpec): number {
-  const { hasRealTime, simulatesServers } = trialTraits(spec);
-  if (hasRealTime) return longestTrialMs(spec) + SLACK_MS;
-  if (simulatesServers) {
+  if (!isSimulated(spec)) return longestTrialMs(spec) + SLACK_MS;
+  if (worldKindOf(spec) === 'servers') {
     const operations =
       Math.ceil(((spec.ratePerSecond || SERVERS.fullRate) * spec.timeMs) / 1000) + countShapeCalls(spec);
     const starts = spec.nodes * (1 + spec.schedule.length + countFinalFaults(spec));

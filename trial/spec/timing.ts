@@ -9,10 +9,10 @@ import { addFailoverFaults, choosePace, drawSchedule, type ScheduledFault } from
 import { arrangeInTurns } from '../../nemesis/scheduling/turns.ts';
 import { isNetworkFault } from '../../nemesis/targets/roles/aims.ts';
 import type { TrialSystem } from '../../systems/running-system.ts';
-import type { WorldKind } from '../../world/traits.ts';
+import type { WorldName } from '../../world/name.ts';
 import type { SpecNames } from './definitions.ts';
 import { holdMsOf } from './hold-time.ts';
-import { trialTraits } from './traits.ts';
+import { hasServers } from './world-kind.ts';
 
 export const DEFAULT_TIME_MS = 20_000;
 export const DEFAULT_RECOVERY_MS = 30_000;
@@ -26,7 +26,7 @@ const HOLD_EVERY_MS = 8000;
 
 interface TimingFields extends SpecNames {
   readonly seed: number;
-  readonly world: WorldKind;
+  readonly world: WorldName;
   readonly nodes: number;
   readonly timeMs: number;
   readonly overtimeMs?: number | undefined;
@@ -66,7 +66,7 @@ export function drawTimedSchedule(
   const briefCrashMs = Math.ceil((holdMsOf(spec) ?? 0) / 10) || undefined;
   const lengths = { allMs: spec.faultTimeMs, longMs: hasSlowFailover(spec) ? longMs : undefined, briefCrashMs };
   const drawn = drawSchedule(spec.seed, kinds, nodes, windowNs, choosePace(kinds.length, windowNs), lengths);
-  if (!trialTraits(spec).recoversSlowly) return drawn;
+  if (!hasServers(spec)) return drawn;
   const networkFaults = kinds.filter(isNetworkFault).map(({ name }) => name);
   const schedule = drawn.map((fault) => (networkFaults.includes(fault.kind) ? { ...fault, movable: true } : fault));
   const limitMs = Math.min(holdLimitMs(system), Math.round(spec.timeMs * HOLD_SHARE) + (spec.overtimeMs ?? 0));
@@ -88,7 +88,7 @@ export function drawTimedSchedule(
 }
 
 /** True for clusters of servers. Other simulated nodes elect a leader within even a short fault. */
-const hasSlowFailover = (spec: TimingFields): boolean => trialTraits(spec).recoversSlowly && spec.nodes > 1;
+const hasSlowFailover = (spec: TimingFields): boolean => hasServers(spec) && spec.nodes > 1;
 
 function waitsForFailovers(spec: TimingFields, { hasStatus = false, failoverMs }: TrialSystem): boolean {
   return hasSlowFailover(spec) && hasStatus && failoverMs !== 0 && spec.faultTimeMs === undefined;

@@ -38,7 +38,7 @@ import { systemOf, workloadOf } from '../spec/definitions.ts';
 import { lacksHoldTime } from '../spec/hold-time.ts';
 import type { CompleteSpec } from '../spec/schema.ts';
 import { clientNodesOf } from '../spec/spec.ts';
-import { trialTraits } from '../spec/traits.ts';
+import { hasServers } from '../spec/world-kind.ts';
 import { findClosingTrouble } from './closings.ts';
 import { checkAvailability, computeFigures } from './figures.ts';
 import { addAllowedGaps, classifyGaps, markBypassedFaults } from './gaps.ts';
@@ -132,7 +132,7 @@ const CAUSES: { readonly [outcome in Exclude<TrialOutcome, 'pass'>]: readonly Ca
   broken: [
     whyPreflightFailed,
     ({ failures }) => failures.length > 0 && failures.map(({ reason }) => reason),
-    ({ drive, spec }) => drive?.neverServed && trialTraits(spec).startsFaultFree && [because('never-served')],
+    ({ drive, spec }) => drive?.neverServed && hasServers(spec) && [because('never-served')],
     ({ doubt }) => (doubt?.code === 'healing-unproved' || doubt?.code === 'client-threw') && [doubt],
     ({ judged }) => judged.outcome === 'broken' && [],
   ],
@@ -237,7 +237,7 @@ function downgradeViolation({ spec, operations, judged, drive }: TrialEvidence):
  */
 function hasRunToEnd(spec: CompleteSpec, { abandoned, clientMismatch, neverServed }: DriveResult): boolean {
   if (abandoned || clientMismatch !== undefined) return false;
-  return !neverServed || !trialTraits(spec).startsFaultFree;
+  return !neverServed || !hasServers(spec);
 }
 
 function whyPreflightFailed({ spec, drive, unconnected = [] }: Assessment): Reasons | false {

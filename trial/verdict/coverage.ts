@@ -10,8 +10,8 @@ import { type FaultRecord, groupOfEvent, type NodeEvent } from '../../history/tr
 import { killLosesUnsynced } from '../../nemesis/faults/kill.ts';
 import { crashesNodes, dropsUnsynced } from '../../nemesis/lookup.ts';
 import type { SystemRun } from '../../systems/running-system.ts';
+import { isSimulated } from '../../world/name.ts';
 import { whyNoSocketOwners } from '../../world/processes/supervisor/sockets.ts';
-import { traitsOf } from '../../world/traits.ts';
 import type { DatagramCounts, NodeId, World } from '../../world/world.ts';
 import type { DriveResult } from '../phases/driver.ts';
 import { describeUnsentShapes } from '../shapes/summary.ts';
@@ -176,7 +176,7 @@ export class CoverageCounter {
 }
 
 function listPlatformGaps(spec: CompleteSpec, effective: readonly FaultRecord[], unwatched: readonly NodeId[]): Gap[] {
-  if (traitsOf(spec).isSelfContained) return [];
+  if (isSimulated(spec)) return [];
   const mayBypass = systemOf(spec).runsServers && effective.some(isBetweenNodes) && unwatched.length > 0;
   return findGaps([
     expecting('platform-faults', chooseDefaultFaults(spec).unavailableHere.keys()),

@@ -21,7 +21,7 @@ import { findRenewalObstacle } from '../phases/renewals/obstacle.ts';
 import { modelOf, systemOf, workloadOf } from '../spec/definitions.ts';
 import { lacksHoldTime } from '../spec/hold-time.ts';
 import type { CompleteSpec } from '../spec/schema.ts';
-import { trialTraits } from '../spec/traits.ts';
+import { hasServers } from '../spec/world-kind.ts';
 import { describeSparedFiles, markIneffectiveCuts } from './power-cuts.ts';
 import { listRenewals } from './renewals.ts';
 import { hasSurvivingWrites } from './surviving-writes.ts';
@@ -95,7 +95,7 @@ export function classifyGaps(
     expecting('invariants', invariants),
     toOutside > 0 && expecting('worlds', [['processes', dropped]]),
   ];
-  const checksInvariants = trialTraits(spec).showsNodeState && spec.check.invariants;
+  const checksInvariants = !hasServers(spec) && spec.check.invariants;
   return { vacuous, allowed: findGaps(planned, { invariants: checksInvariants ? invariants : [] }) };
 }
 

@@ -7,7 +7,7 @@ import type { Anomaly } from '../../../checker/verdict.ts';
 import { diagnose } from '../../../diagnosis/diagnose.ts';
 import { keepLowestRanked } from '../../../history/lists.ts';
 import { formatCount, joinWithAnd, pluralize } from '../../../runtime/text.ts';
-import { traitsOf } from '../../../world/traits.ts';
+import { isSimulated } from '../../../world/name.ts';
 import { html, type Markup } from '../../escape.ts';
 import {
   formatTimeColumn,
@@ -57,7 +57,7 @@ ${renderLogEntries([...context, ...entries])}
 ${renderRepeatedLines(repeated)}
 <p class="note">${formatCount(quoted.length)} of ${pluralize(data.logs.length, 'log line')}${faultsNote}; times are in seconds.
 Click a line to see it as it was written.
-${traitsOf(data.trial).hasRealTime ? TIMESTAMP_CAVEAT : null}
+${isSimulated(data.trial) ? null : TIMESTAMP_CAVEAT}
 <a href="#log">Search the log</a></p></details>`;
 }
 

@@ -4,7 +4,7 @@ import { diagnose } from '../../../diagnosis/diagnose.ts';
 import type { DiagramFocus } from '../../../diagnosis/focus.ts';
 import type { MessageRecord } from '../../../history/trial-records.ts';
 import { formatCount, pluralize } from '../../../runtime/text.ts';
-import { traitsOf } from '../../../world/traits.ts';
+import { isSimulated } from '../../../world/name.ts';
 import { html, type Markup } from '../../escape.ts';
 import { renderCollapsed, renderFoldedSection, renderParagraph, renderSection } from '../../parts.ts';
 import { excerptStartOf } from '../log/nearby.ts';
@@ -30,9 +30,7 @@ export function renderMessageDiagram(context: ReportContext): Markup | null {
   // The folded diagram reaches further back, for a cause that is older.
   const expanded = choose(EXPANDED_MESSAGES_MAX);
   if (initial.length === 0)
-    return data.trial.world !== null && !traitsOf(data.trial).isDeterministic
-      ? renderParagraph(NONE_KEPT, 'sequence-key')
-      : null;
+    return data.trial.world !== null && !isSimulated(data.trial) ? renderParagraph(NONE_KEPT, 'sequence-key') : null;
   const legend = [
     `${formatCount(initial.length)} of ${pluralize(data.messageTotal ?? data.messages.length, 'recorded message')}, each at its arrival.`,
     'Time runs down, not to scale.',

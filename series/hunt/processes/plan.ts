@@ -15,7 +15,7 @@ import { type CompleteSpec, specSchema } from '../../../trial/spec/schema.ts';
 import { parseSpec } from '../../../trial/spec/spec.ts';
 import { listSupportedWorkloads } from '../../../trial/spec/supported.ts';
 import { faultsOf, isRuledOutByFirewall } from '../../../trial/spec/system-faults.ts';
-import type { WorldKind } from '../../../world/traits.ts';
+import type { WorldName } from '../../../world/name.ts';
 import { findMethods } from '../../profile/methods.ts';
 import type { Runner } from '../../runner.ts';
 import type { Tally } from '../../tally.ts';
@@ -56,7 +56,7 @@ export const OPT_IN_FAULT_REASON = 'this kind of system gets it only if --faults
 export function chooseDefaultWorld({
   system = DEFAULT_SYSTEM,
   definitions = BUILT_IN_DEFINITIONS,
-}: SpecNames): WorldKind {
+}: SpecNames): WorldName {
   const { worlds, runsPrograms, runsServers } = definitions.systems.get(system) ?? {};
   return worlds?.simulator === undefined || runsPrograms || runsServers ? 'processes' : 'simulator';
 }
@@ -66,7 +66,7 @@ export async function planHunt(
   target: HuntTarget,
   runner: Runner,
   options: HuntPlanOptions,
-  world: WorldKind = 'processes',
+  world: WorldName = 'processes',
 ): Promise<ProcessPlan> {
   const { timeMs = null, startMs, recoveryMs } = options;
   const { system = DEFAULT_SYSTEM, definitions = BUILT_IN_DEFINITIONS } = target;

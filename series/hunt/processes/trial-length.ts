@@ -6,7 +6,7 @@
 import { systemOf, workloadOf } from '../../../trial/spec/definitions.ts';
 import type { CompleteSpec } from '../../../trial/spec/schema.ts';
 import { BULK_LOAD_MS, countShapeCalls, crashPointWaitsMs, serviceWaitsMs } from '../../../trial/spec/time-limit.ts';
-import { trialTraits } from '../../../trial/spec/traits.ts';
+import { isSimulated } from '../../../world/name.ts';
 
 /** The wall time of a call for a spec's shapes. In the simulator it is for each node, and nothing limits the sum. */
 const SHAPE_CALL_MS = { simulated: 10, real: 1 };
@@ -19,13 +19,13 @@ function estimateShapesMs(spec: CompleteSpec, overheadMs: number): number {
   const calls = countShapeCalls(spec);
   if (calls === 0) return 0;
   // Their preflight starts the system once more.
-  if (trialTraits(spec).hasRealTime) return overheadMs + Math.min(calls * SHAPE_CALL_MS.real, 2 * BULK_LOAD_MS);
+  if (!isSimulated(spec)) return overheadMs + Math.min(calls * SHAPE_CALL_MS.real, 2 * BULK_LOAD_MS);
   return overheadMs + calls * SHAPE_CALL_MS.simulated * spec.nodes;
 }
 
 /** They run again after the final faults. */
 function estimateFinalWatchesMs(spec: CompleteSpec): number {
-  if (!trialTraits(spec).hasRealTime || !workloadOf(spec).traits.followsFeed) return 0;
+  if (isSimulated(spec) || !workloadOf(spec).traits.followsFeed) return 0;
   return FINAL_WATCHES_MS_PER_NODE * spec.nodes * (spec.examineReplicas?.restart ? 2 : 1);
 }
 

@@ -3,7 +3,7 @@
  * `--time` is too short for a round.
  */
 
-import { traitsOf } from '../../../world/traits.ts';
+import { isSimulated } from '../../../world/name.ts';
 import type { FaultGenerator } from '../scenarios/generator.ts';
 import { buildRoundContext, type RoundSeries } from './context.ts';
 import { dealRoundFaults } from './faults.ts';
@@ -14,7 +14,7 @@ export const rounds = (series: RoundSeries): FaultGenerator => ({
   draw({ seed, pairTurn, world, target, plan, possible, failover, clientTimeoutMs, faultFree, specWith }) {
     if (faultFree.nodes === 1) return null;
     // On processes, rounds and pairs share their seeds. Simulated servers have rounds in every other one.
-    const turn = traitsOf({ world }).hasRealTime ? pairTurn : Math.floor(seed / 2);
+    const turn = isSimulated({ world }) ? Math.floor(seed / 2) : pairTurn;
     const dealt = dealRoundFaults(possible, {
       seed,
       turn,

@@ -4,7 +4,7 @@ import { crashesOnly, findBuiltInFault } from '../../../nemesis/lookup.ts';
 import { chance, namedDraws } from '../../../runtime/draw.ts';
 import { namedSystem, type SpecNames } from '../../../trial/spec/definitions.ts';
 import type { CompleteSpec } from '../../../trial/spec/schema.ts';
-import { trialTraits } from '../../../trial/spec/traits.ts';
+import { hasServers } from '../../../trial/spec/world-kind.ts';
 
 /** A restart shows the damage on a replica's disk, but repairs that in its memory. So some seeds do without. */
 const RESTART_PPM = 750_000;
@@ -15,7 +15,7 @@ export function drawReplicaExamination(
   faults: readonly string[],
   alwaysRestarts = false,
 ): Pick<CompleteSpec, 'examineReplicas'> {
-  if (!trialTraits(spec).recoversSlowly) return {};
+  if (!hasServers(spec)) return {};
   const draw = namedDraws(spec.seed, 'hunt.examination', ['restart', 'failover']);
   // The plain kill may hit all nodes at once anyway. One that names a role allows nothing for the others.
   const allowsKills = faults.includes(findBuiltInFault(crashesOnly).name);

@@ -3,7 +3,7 @@
 import type { Fault } from '../../../nemesis/fault.ts';
 import { namedDraws } from '../../../runtime/draw.ts';
 import type { CompleteSpec } from '../../../trial/spec/schema.ts';
-import type { WorldKind } from '../../../world/traits.ts';
+import type { WorldName } from '../../../world/name.ts';
 import type { ProcessPlan } from '../processes/plan.ts';
 import type { Learned } from '../servers/learned.ts';
 import type { HuntTarget } from '../target.ts';
@@ -16,7 +16,7 @@ export interface PlannedHunt {
   readonly target: HuntTarget;
   readonly plan: ProcessPlan;
   readonly bugs: readonly string[];
-  readonly world: WorldKind;
+  readonly world: WorldName;
   /** The only scenario to draw, if the user named one. */
   readonly scenario?: string | undefined;
   /** The nodes' election timeout. If set, it replaces the system's failover time, and sets the pace of pairs. */

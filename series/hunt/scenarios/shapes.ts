@@ -4,7 +4,7 @@ import { namedDraws, pick } from '../../../runtime/draw.ts';
 import { SWEEP_KEYS, takesBulkKeys } from '../../../trial/shapes/shapes.ts';
 import { systemOf, workloadOf } from '../../../trial/spec/definitions.ts';
 import type { CompleteSpec } from '../../../trial/spec/schema.ts';
-import { trialTraits } from '../../../trial/spec/traits.ts';
+import { worldKindOf } from '../../../trial/spec/world-kind.ts';
 import type { ProcessPlan } from '../processes/plan.ts';
 import type { HuntTarget } from '../target.ts';
 import { drawReplicaExamination } from './examination.ts';
@@ -72,7 +72,7 @@ export function drawShapes(
   // Maelstrom's protocol has numbers for keys and values.
   if (runsPrograms) return {};
   const draw = namedDraws(spec.seed, 'hunt.shapes', ['prefix', 'bulk']);
-  const counts = BULK_KEYS[trialTraits(spec).simulatesServers ? 'simulated' : 'real'];
+  const counts = BULK_KEYS[worldKindOf(spec) === 'servers' ? 'simulated' : 'real'];
   // An existing cluster would keep the keys of all trials.
   const hasMany = kind === 'many keys' && existingCluster === undefined;
   return {

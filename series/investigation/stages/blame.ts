@@ -4,7 +4,7 @@ import type { Blame } from '../../../checker/verdict.ts';
 import type { ResultsDatabase } from '../../../history/store/results-database.ts';
 import { abortAfter } from '../../../runtime/abort-after.ts';
 import { parseStoredVerdict } from '../../../trial/stored.ts';
-import { traitsOf } from '../../../world/traits.ts';
+import { isSimulated } from '../../../world/name.ts';
 import { signatureOf } from '../../failure/failure.ts';
 import { needsNativeStack } from '../../identity/compare.ts';
 import { findNeededFaults } from '../../shrink/blame/experiment.ts';
@@ -17,7 +17,7 @@ const EXPERIMENT_MAX_MS = 60_000;
 
 export const blame: Stage = async (find, context) => {
   const { run, spec } = find;
-  if (!run?.oracle || !traitsOf(spec).isDeterministic || !find.isReproduced || find.blame !== undefined) return {};
+  if (!run?.oracle || !isSimulated(spec) || !find.isReproduced || find.blame !== undefined) return {};
   const inherited = readBlameOfSameTrace(find, context.store);
   if (inherited !== undefined) return { blame: inherited };
   const signal = abortAfter(EXPERIMENT_MAX_MS, context.signal);

@@ -3,7 +3,7 @@
  * rate, it takes as many as for a rare bug.
  */
 
-import { traitsOf } from '../../../world/traits.ts';
+import { isSimulated } from '../../../world/name.ts';
 import { readRecordedFailure } from '../../failure/stored.ts';
 import { completeStoredRate } from '../../repro/measure-rate.ts';
 import type { Stage } from '../find.ts';
@@ -15,7 +15,7 @@ export const rate: Stage = async (find, { store: database, runner, signal, endsA
   const row = { ...database.getTrial(trial.id), definitions: find.spec.definitions };
   const failure = readRecordedFailure(database, row);
   // The last run must also end within the budget.
-  const budgetMs = endsAt - performance.now() - (traitsOf(row).hasRealTime ? failure.spec.timeMs : 0);
+  const budgetMs = endsAt - performance.now() - (isSimulated(row) ? 0 : failure.spec.timeMs);
   if (budgetMs <= 0) return { isCutShort: true };
   const options = { runner, signal, budgetMs, onProgress: (text: string) => report(text) };
   const { same } = await completeStoredRate(database, row, { ...failure, rate: undefined }, options);

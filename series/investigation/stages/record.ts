@@ -5,8 +5,8 @@
 
 import { discardTrials } from '../../../history/store/results-folder.ts';
 import { findNondeterminism } from '../../../trial/determinism.ts';
-import { trialTraits } from '../../../trial/spec/traits.ts';
-import { traitsOf } from '../../../world/traits.ts';
+import { isTraced } from '../../../trial/spec/world-kind.ts';
+import { isSimulated } from '../../../world/name.ts';
 import { describeRerun } from '../../describe-failure.ts';
 import { NotRepeatable } from '../../hunt/worlds.ts';
 import { importTrialBundle } from '../../import-bundle.ts';
@@ -18,8 +18,7 @@ export const NOT_REPRODUCED_MESSAGE =
 
 /** Whether a trial came with its record, or can be run again for one. */
 export const canBeRecorded = (run: TrialSummary): boolean =>
-  run.bundle !== undefined ||
-  (traitsOf(run).isDeterministic && (run.outcome === 'violation' || run.worlds !== undefined));
+  run.bundle !== undefined || (isSimulated(run) && (run.outcome === 'violation' || run.worlds !== undefined));
 
 export const record: Stage = async (
   { run, spec, shrunk },
@@ -40,13 +39,12 @@ export const record: Stage = async (
     throw new Error('the budget ended before it was recorded');
   }
   if (!rerun || !stored) throw new Error(`seed ${run.seed}: ${rerun?.summary ?? 'it was interrupted'}`);
-  const { isTraced } = trialTraits(spec);
-  const reason = isTraced && rerun.outcome === 'violation' ? null : await findNondeterminism(spec, rerun, run);
+  const reason = isTraced(spec) && rerun.outcome === 'violation' ? null : await findNondeterminism(spec, rerun, run);
   if (reason !== null) {
     const message = `seed ${run.seed} did not reproduce: ${reason.text}`;
     // The violation still counts without a record, but a trial that passed must not be stored in its place.
     discardTrials(database, [stored.id]);
-    throw isTraced ? new Error(message) : new NotRepeatable(message);
+    throw isTraced(spec) ? new Error(message) : new NotRepeatable(message);
   }
   const isRepeatable = rerun.reasons.every(({ code }) => code !== 'program-unrepeatable');
   return { trial: stored, isReproduced: isRepeatable && rerun.traceHash === run.traceHash };

@@ -3,7 +3,7 @@
 import { parseStoredVerdict } from '../../../trial/stored.ts';
 import type { Oracle } from '../../../trial/verdict/oracle.ts';
 import { oracleOf } from '../../../trial/verdict/oracle.ts';
-import { traitsOf } from '../../../world/traits.ts';
+import { isSimulated } from '../../../world/name.ts';
 import { describeShrunkTrial } from '../../describe-failure.ts';
 import { whyNotSimulatable } from '../../repro/other-world.ts';
 import type { WorldResults } from '../../shrink/both-worlds.ts';
@@ -23,13 +23,13 @@ export const shrink: Stage = async (find, context) => {
   const oracle = trial ? oracleOf(parseStoredVerdict(database.getTrial(trial.id))) : run?.oracle;
   const options = { ...context, oracle: oracle as Oracle, budgetMs, onProgress: context.report };
   let shrinking: WorldResults;
-  if (traitsOf(spec).isDeterministic) {
+  if (isSimulated(spec)) {
     const result = await shrinkAndStore(spec, trial?.id ?? null, { ...options, failed: run, experiment });
     shrinking = { search: null, processes: null, ...result };
   } else if (trial === null) return { isCutShort: true };
   else {
     const original = { ...database.getTrial(trial.id), definitions: spec.definitions };
-    const staysReal = world && traitsOf({ world }).hasRealTime;
+    const staysReal = world && !isSimulated({ world });
     const skipsSimulator = staysReal || whyNotSimulatable(original) !== null;
     shrinking = await shrinkInBothWorlds(original, {
       ...options,
@@ -42,7 +42,7 @@ export const shrink: Stage = async (find, context) => {
   const shrunk = found ? { ...processes, ...found, ...describeShrunkTrial(database, found.trial.id) } : simulated;
   const isMinimal = (shrunk ?? kept ?? processes)?.minimal === true;
   // A failure of processes may have become another one in the simulator.
-  const blame = traitsOf(spec).isDeterministic ? (simulated ?? kept)?.blame?.original : undefined;
+  const blame = isSimulated(spec) ? (simulated ?? kept)?.blame?.original : undefined;
   return {
     shrinking,
     shrunk,

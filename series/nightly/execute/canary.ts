@@ -13,7 +13,7 @@ import { formatRunCommand } from '../../../trial/spec/fields.ts';
 import type { CompleteSpec } from '../../../trial/spec/schema.ts';
 import { parseStoredVerdict } from '../../../trial/stored.ts';
 import { describeOracle, type Oracle } from '../../../trial/verdict/oracle.ts';
-import { traitsOf } from '../../../world/traits.ts';
+import { isSimulated } from '../../../world/name.ts';
 import { runHunt } from '../../hunt/driver.ts';
 import { formatHuntCommand } from '../../hunt/hunt.ts';
 import { HuntTally } from '../../hunt/hunt-tally.ts';
@@ -31,9 +31,7 @@ import { exportTrialResult } from '../trial-result.ts';
 
 export function runCanaryItem(item: CanaryItem, context: ItemContext): Promise<ItemResult> {
   const { world, faults } = item.canary;
-  return traitsOf({ world }).isDeterministic && faults === undefined
-    ? huntForCanary(item, context)
-    : runCanaryTrials(item, context);
+  return isSimulated({ world }) && faults === undefined ? huntForCanary(item, context) : runCanaryTrials(item, context);
 }
 
 /** Hunts for the canary. If it is meant to test the history checker, invariant checks are turned off. */

@@ -12,7 +12,7 @@ import { abortAfter } from '../../../runtime/abort-after.ts';
 import { escapeToOneLine } from '../../../runtime/escape-invisible.ts';
 import { pluralize } from '../../../runtime/text.ts';
 import { isAlsoVacuous } from '../../../trial/verdict/sanitizer-reports.ts';
-import { traitsOf } from '../../../world/traits.ts';
+import { isSimulated } from '../../../world/name.ts';
 import { isFailure } from '../../failure/failure.ts';
 import { createExcuseTest } from '../../failure/grouping.ts';
 import { createCutoffSignal, GRACE_MS } from '../../hunt/budget.ts';
@@ -145,7 +145,7 @@ export async function runHuntItem(item: HuntItem, context: ItemContext): Promise
       ...NOTHING_MEASURED,
       seeds,
       operations,
-      virtualNs: traitsOf(parts.main).hasRealTime ? null : virtualNs,
+      virtualNs: isSimulated(parts.main) ? virtualNs : null,
     },
   };
   return [huntResult];
@@ -163,7 +163,7 @@ function describeHunt(
   const { trials, outcome, untested } = tally;
   const where =
     parts.onProcesses === undefined
-      ? `${formatDuration(tally.virtualNs)} ${traitsOf(parts.main).hasRealTime ? 'on processes' : 'of virtual time'}`
+      ? `${formatDuration(tally.virtualNs)} ${isSimulated(parts.main) ? 'of virtual time' : 'on processes'}`
       : `${tally.onProcesses} of them on processes and the others simulated`;
   const violations = [
     ...(counts.new > 0 ? [`${pluralize(counts.new, 'trial')} with a new failure`] : []),

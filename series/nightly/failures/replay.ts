@@ -15,7 +15,7 @@ import { pluralize, truncate } from '../../../runtime/text.ts';
 import type { TestTarget } from '../../../trial/project/layers.ts';
 import type { CompleteSpec } from '../../../trial/spec/schema.ts';
 import { storeKeyOf } from '../../../trial/spec/store-key.ts';
-import { traitsOf } from '../../../world/traits.ts';
+import { isSimulated } from '../../../world/name.ts';
 import { isFailure, toRecordedFailure } from '../../failure/failure.ts';
 import { createExcuseTest } from '../../failure/grouping.ts';
 import type { ListedFailure } from '../../failure/list.ts';
@@ -109,8 +109,7 @@ async function replayExample(
     const sentence = [progress, why ?? next].filter(Boolean).join('; ');
     return { replay: { ...common, cleanRuns, rate: known, ...(!isFailedCode && { missingRuns }), sentence }, results };
   };
-  const { hasRealTime, isDeterministic } = traitsOf(spec);
-  if (context.limitMs <= (hasRealTime ? spec.timeMs : 0)) return leaveOpen(0, TOO_LITTLE_TIME);
+  if (context.limitMs <= (isSimulated(spec) ? 0 : spec.timeMs)) return leaveOpen(0, TOO_LITTLE_TIME);
 
   const isExcused = createExcuseTest(context.source);
   const recordedFailure = toRecordedFailure(listed, spec);
@@ -148,7 +147,8 @@ async function replayExample(
       isRenamed && isCrash && stage === 'the recorded trial' && decisiveRun.oracle?.violation === 'crash';
     const isSame = isViolation ? answer === 'recurs' || isMovedCrash : outcome !== 'violation';
     // A simulation that fails as it was recorded says nothing about how often the bug shows.
-    const isSample = isSame && !(isDeterministic && (stage === 'the recorded trial' || stage === 'the original trial'));
+    const isSample =
+      isSame && !(isSimulated(spec) && (stage === 'the recorded trial' || stage === 'the original trial'));
     const failedRuns = isSample
       ? Math.max(1, [...tally.finds.keys()].filter((run) => isSameFailure(run, failure)).length)
       : 0;
@@ -175,14 +175,14 @@ async function replayExample(
     });
     const ids = find.listings.map((listing) => listing.listed.id);
     const areExpected = find.listings.every(({ isExpected }) => isExpected);
-    if (areExpected && !isSame && !isDeterministic && !isFailedCode) {
+    if (areExpected && !isSame && !isSimulated(spec) && !isFailedCode) {
       // An expected failure that shows now and then must not undo the clean repeats beside it.
       const repeatsMissing = plan.tries - (plan.nearbyTries ?? 1) - cleanBefore;
       const passes = Math.min(recorded.tries - recorded.same - recorded.other, repeatsMissing);
       if (passes > 0) return leaveOpen(passes, 'the others showed an expected failure', results);
     }
     // A kill or the budget may have ended its investigation before its id was final.
-    const isUnfinished = !listed.stages.includes(isDeterministic ? 'blame' : 'record');
+    const isUnfinished = !listed.stages.includes(isSimulated(spec) ? 'blame' : 'record');
     const renamedTo = isSame && (isRenamed || isUnfinished) && !ids.includes(listed.id) ? ids[0] : undefined;
     const failed = isSame ? 'its replay failed' : 'its replay failed in another way';
     const sentence = ids.includes(listed.id) || renamedTo ? failed : `${failed}, as ${ids.join(', ')}`;

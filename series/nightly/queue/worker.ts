@@ -13,7 +13,7 @@ import type { ProjectFlags } from '../../../trial/project/project.ts';
 import { configName } from '../../../trial/project/root.ts';
 import type { Definitions } from '../../../trial/spec/definitions.ts';
 import { requireHostSupport } from '../../../trial/spec/possible-faults.ts';
-import type { WorldKind } from '../../../world/traits.ts';
+import type { WorldName } from '../../../world/name.ts';
 import { scenariosSchema } from '../../hunt/hunt.ts';
 import { batchJobSchema, runBatch, usesExistingCluster } from '../../queue/hunt.ts';
 import { decodePayload, dropIfTooLarge } from '../../queue/payload.ts';
@@ -73,7 +73,7 @@ export async function acceptNightlyRun(
     canaries.set(item.id, result);
   }
   const runner = new Runner({ max: threads });
-  let huntWorld: WorldKind | null = null;
+  let huntWorld: WorldName | null = null;
   return {
     title: `the nightly run of ${date}`,
     // The trials of a matrix have the machine to themselves, because their latencies are compared from one nightly run

@@ -2,7 +2,7 @@
 
 import type { ResultsDatabase } from '../../../history/store/results-database.ts';
 import type { LoadedTrial } from '../../../trial/project/recorded.ts';
-import { traitsOf } from '../../../world/traits.ts';
+import { isSimulated } from '../../../world/name.ts';
 import { describeFailure } from '../../describe-failure.ts';
 import type { RecordedFailure } from '../../failure/failure.ts';
 import { readRecordedFailure, saveFailureRate } from '../../failure/stored.ts';
@@ -40,8 +40,7 @@ export async function runBisectStep(
   });
   const { answer, recorded } = recurrence;
   if (answer === 'recurs' && !changes.some(({ of }) => of === 'option')) {
-    if (recorded.same > 0 && !traitsOf(trial).isDeterministic)
-      saveFailureRate(database, trial, failure.oracle, recorded);
+    if (recorded.same > 0 && !isSimulated(trial)) saveFailureRate(database, trial, failure.oracle, recorded);
     // One failure makes a commit bad, but the rate sets how many runs each good commit takes.
     if (tries === undefined) await completeStoredRate(database, trial, failure, options);
   }

@@ -12,7 +12,7 @@ import type { CompleteSpec } from '../../../trial/spec/schema.ts';
 import { hasPickedOperations } from '../../../trial/spec/script.ts';
 import { selectTestedFields } from '../../../trial/spec/tested.ts';
 import { givenRecoveryMs } from '../../../trial/spec/timing.ts';
-import { trialTraits } from '../../../trial/spec/traits.ts';
+import { worldKindOf } from '../../../trial/spec/world-kind.ts';
 import { listScenarioNames } from '../../hunt/catalogue.ts';
 import { buildSeedSpec, type Hunt } from '../../hunt/hunt.ts';
 import type { SiteCrash } from '../../observed/reached.ts';
@@ -32,14 +32,14 @@ export function* generateScenarios(spec: CompleteSpec, crashKind: string): Gener
   // After its last call, a script can wait for a timer at little cost.
   if (spec.script !== undefined) yield { ...spec, schedule: spec.schedule.map(withLongWait) };
   const original = buildOriginalSpec(spec);
-  if (original !== null && trialTraits(original).simulatesServers) yield original;
+  if (original !== null && worldKindOf(original) === 'servers') yield original;
   yield* listHuntScenarios(spec, crashKind, CRASHING_SCENARIOS);
 }
 
 /** Trials that may come to a rare checkpoint. They add no kill or power cut, which the store need not survive. */
 export function* generateLongScenarios(spec: CompleteSpec): Generator<CompleteSpec> {
   const own = buildOriginalSpec(spec) ?? spec;
-  if (trialTraits(own).simulatesServers && !hasPickedOperations(own))
+  if (worldKindOf(own) === 'servers' && !hasPickedOperations(own))
     yield { ...own, timeMs: Math.max(own.timeMs, Math.min(LONGER_BY * own.timeMs, LONG_WAIT_NS / MS)) };
   const crashKind = listPossibleFaults(spec).find(crashesAbruptly);
   for (const scenario of crashKind === undefined ? [] : listHuntScenarios(spec, crashKind, LONG_SCENARIOS)) {

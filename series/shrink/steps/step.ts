@@ -2,7 +2,7 @@
 
 import { MS } from '../../../history/time-units.ts';
 import type { CompleteSpec } from '../../../trial/spec/schema.ts';
-import { traitsOf } from '../../../world/traits.ts';
+import { isSimulated } from '../../../world/name.ts';
 import { type FrozenFault, type FrozenProof, type FrozenRun, shrinksToScript } from '../../observed/freeze.ts';
 import { endOf } from '../../schedules.ts';
 import type { ExecutionDetails, TrialSummary } from '../../summary.ts';
@@ -83,7 +83,7 @@ export function listAllFaults({ faults, execution }: FailingRun): FrozenFault[] 
 }
 
 function formOf(spec: CompleteSpec): TrialForm {
-  if (!traitsOf(spec).isDeterministic) return 'flaky';
+  if (!isSimulated(spec)) return 'flaky';
   if (spec.script !== undefined) return 'script';
   return shrinksToScript(spec) ? 'load' : 'quick';
 }

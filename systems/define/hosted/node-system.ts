@@ -5,10 +5,10 @@ import type { NodeMistake } from '../../../history/trial-records.ts';
 import { cloneViaJson } from '../../../runtime/plain-data.ts';
 import { HOSTED_CAPABILITIES } from '../../../world/capabilities.ts';
 import type { HostedWorld } from '../../../world/hosted-node.ts';
+import { isSimulated } from '../../../world/name.ts';
 import { createStatusOnlyOperator, type Operator } from '../../../world/operator.ts';
 import type { SimulatorState } from '../../../world/simulator/state.ts';
 import type { InvariantWatch } from '../../../world/simulator/watch.ts';
-import { traitsOf } from '../../../world/traits.ts';
 import { type HostedSystem, startHosted } from '../../hosted-system.ts';
 import { withElectionSafetyCheck } from '../../one-leader.ts';
 import type { ClientAnswer, Connection, RunningSystem, SystemObserver, TrialSystem } from '../../running-system.ts';
@@ -41,7 +41,7 @@ export function createNodeSystem(definition: NodeDefinition, file: string): Tria
     holdMs: (options) => resolveHoldMs(definition, options),
     worlds: { processes: CAPABILITIES, simulator: CAPABILITIES },
     async start(plan, settings, observer, watchOptions) {
-      const forbiddenImport = traitsOf(plan).isDeterministic ? findForbiddenImport(file) : null;
+      const forbiddenImport = isSimulated(plan) ? findForbiddenImport(file) : null;
       if (forbiddenImport !== null) throw new Error(forbiddenImport);
       // This is misuse of the API, not a bug in the node's protocol, so the trial ends as broken.
       const determinismGuard = new DeterminismGuard(file, (problem) => observer.failure(problem, null));
@@ -115,7 +115,7 @@ class NodeCluster implements RunningSystem {
   ) {
     this.#onMistake = onMistake;
     this.world = world;
-    this.withRealClock = traitsOf({ world: world.kind }).isDeterministic
+    this.withRealClock = isSimulated({ world: world.kind })
       ? (work) => determinismGuard.runUnrestricted(work)
       : undefined;
     this.operations = new Set(operations);

@@ -16,7 +16,7 @@ import type { ClientAnswer } from '../../../systems/running-system.ts';
 import type { NodeId } from '../../../world/world.ts';
 import { systemOf } from '../../spec/definitions.ts';
 import { hasPickedOperations } from '../../spec/script.ts';
-import { hasBackgroundFaults } from '../../spec/traits.ts';
+import { hasBackgroundFaults } from '../../spec/world-kind.ts';
 import type { TrialClient, TrialContext } from '../clients.ts';
 import type { ServingNodeCounts } from '../probe.ts';
 import { findHealthyMajority, type Majority } from './majority.ts';

@@ -7,7 +7,7 @@ import { openResultsDatabase } from '../../../../history/store/results-database.
 import { draws, pick } from '../../../../runtime/draw.ts';
 import { faultsLackedTime } from '../../../../trial/remedy.ts';
 import { runTrial } from '../../../../trial/run.ts';
-import type { WorldKind } from '../../../../world/traits.ts';
+import type { WorldName } from '../../../../world/name.ts';
 import { lacks, lacksPtrace } from '../../../needs.ts';
 import { buildSpec, formatSystemFile, writeProject } from '../../../systems/define/simulator/projects.ts';
 import { createTemporaryFolder } from '../../../systems/maelstrom/simulator/simulation.ts';
@@ -25,7 +25,7 @@ const LEAVING = [
 ];
 
 /** The store runs these lines at its start, and then keeps its data in the current folder. */
-async function verdictOf(world: WorldKind, lines: readonly string[]) {
+async function verdictOf(world: WorldName, lines: readonly string[]) {
   const server = [readFileSync(new URL('../../../systems/define/simulator/store.cjs', import.meta.url)), ...lines].join(
     '\n',
   );
