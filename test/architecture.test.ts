@@ -91,7 +91,7 @@ const SERIES_LAYERS: readonly (readonly [name: string, parts: readonly string[]]
   ['summary', ['summary.ts', 'describe-failure.ts', 'fatal-end.ts']],
   ['tally', ['tally.ts', 'purposes.ts', 'evidence.ts', 'set-aside.ts', 'coverage-gaps.ts', 'series.ts']],
   ['executors', ['executors/', 'profile/', 'held-files.ts', 'import-bundle.ts', 'machine-load.ts']],
-  ['runner', ['runner.ts', 'confirm/', 'overload.ts', 'retry-vacuous.ts', 'slow-trials.ts']],
+  ['runner', ['runner.ts', 'confirm/', 'overload.ts', 'retry-vacuous.ts']],
   ['hunt', ['hunt/', 'compare/']],
   ['repro', ['repro/', 'queue/', 'failure/']],
   ['shrink', ['shrink/', 'corpus/']],
@@ -209,6 +209,7 @@ describe('the architecture', () => {
       'systems/hosted-system.ts',
       'systems/maelstrom/system.ts',
       'trial/run.ts',
+      'world/name.ts',
     ];
     const printing = ['cli/run/output.ts'];
     expect(comparing.filter((path) => ![...starting, ...printing].includes(path))).toEqual([]);

@@ -20,6 +20,7 @@ import { joinWithAnd, truncate } from '../../runtime/text.ts';
 import { systemOf } from '../../trial/spec/definitions.ts';
 import { listPossibleFaults } from '../../trial/spec/possible-faults.ts';
 import type { CompleteSpec } from '../../trial/spec/schema.ts';
+import { selectTestedFields } from '../../trial/spec/tested.ts';
 import { isSameOracle } from '../../trial/verdict/oracle.ts';
 import { isSameFailure } from '../identity/compare.ts';
 import type { TrialSummary } from '../summary.ts';
@@ -133,10 +134,8 @@ export class WorldComparison {
   }
 }
 
-const identifyKind = (
-  { system, options, network, workload, model, expect }: CompleteSpec,
-  failed: TrialSummary,
-): string => JSON.stringify([system, options, network, workload, model, expect, failed.oracle, failed.doubt]);
+const identifyKind = (spec: CompleteSpec, { oracle, doubt }: TrialSummary): string =>
+  JSON.stringify([selectTestedFields(spec), oracle, doubt]);
 
 /** Leaves out the faults that processes cannot have on this machine. Only the simulator has crash points. */
 function selectRealFaults(spec: CompleteSpec) {

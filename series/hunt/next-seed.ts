@@ -7,6 +7,7 @@ import { createHash } from 'node:crypto';
 import { DEFAULT_SYSTEM } from '../../systems/registry.ts';
 import { BUILT_IN_DEFINITIONS } from '../../trial/spec/definitions.ts';
 import { listSupportedWorkloads } from '../../trial/spec/supported.ts';
+import { selectTestedFields } from '../../trial/spec/tested.ts';
 import type { HuntTally } from './hunt-tally.ts';
 import type { HuntTarget } from './target.ts';
 
@@ -18,13 +19,13 @@ export const findNextSeed = (from: number, { highestSeed, stopped }: HuntTally):
   Math.max(from - 1, highestSeed, ...stopped) + 1;
 
 /**
- * Identifies what is hunted. Faults, sizes, times and the contents of files are left out, so a hunt can continue after
+ * Identifies what is hunted. The network, times and the contents of files are left out, so a hunt can continue after
  * they change. It is a hash, because an option may hold a secret.
  */
 export function hashTarget(target: HuntTarget, bugs: readonly string[]): string {
-  const { system = DEFAULT_SYSTEM, options = {}, workload, model, expect } = target;
-  const settings = Object.entries(options).map(([name, value]) => `${name}=${value}`);
-  const identity = [system, settings.sort(), workload, model, expect, bugs.toSorted()];
+  const { network, holdMs, definitions, ...names } = selectTestedFields({ ...target, bugs: bugs.toSorted() });
+  const options = Object.entries(names.options ?? {}).map(([name, value]) => `${name}=${value}`);
+  const identity = Object.values({ ...names, system: names.system ?? DEFAULT_SYSTEM, options: options.sort() });
   return createHash('sha256').update(JSON.stringify(identity)).digest('hex');
 }
 

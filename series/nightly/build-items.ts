@@ -12,11 +12,10 @@ import { printNotes } from '../../trial/project/notes.ts';
 import { resolveEntry, specFieldsOf, type TestTarget, withoutUndefined } from '../../trial/project/project.ts';
 import { selfTestOf } from '../../trial/spec/choices.ts';
 import type { CompleteSpec } from '../../trial/spec/schema.ts';
-import { worldKindOf } from '../../trial/spec/world-kind.ts';
+import { hasServers, worldKindOf } from '../../trial/spec/world-kind.ts';
 import { isSimulated } from '../../world/name.ts';
 import { hashOf } from '../hash.ts';
 import { chooseDefaultWorld } from '../hunt/processes/plan.ts';
-import { runsSlowly } from '../slow-trials.ts';
 import { chooseCanaryWorkload } from './discover-workloads.ts';
 import { estimateTrialMs, longestRealMs, parseConfiguredSpec, sortMatrices } from './matrix.ts';
 import type { CanaryItem } from './plan-item.ts';
@@ -73,8 +72,8 @@ export function buildCanaryItems(config: Config, day: number): CanaryItem[] {
         hunted: testedFields,
         seed,
         tries,
-        estimateMs: runsSlowly(spec) ? estimateTrialMs(spec) : SIMULATED_CANARY_ESTIMATE_MS,
-        limitMs: SLACK_MS + (runsSlowly(spec) ? tries * estimateTrialMs(spec) + longestRealMs(spec) : 0),
+        estimateMs: hasServers(spec) ? estimateTrialMs(spec) : SIMULATED_CANARY_ESTIMATE_MS,
+        limitMs: SLACK_MS + (hasServers(spec) ? tries * estimateTrialMs(spec) + longestRealMs(spec) : 0),
       };
     },
   );

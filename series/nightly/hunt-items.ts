@@ -12,11 +12,11 @@ import { keepsName } from '../../trial/project/layers.ts';
 import { resolveEntry, specFieldsOf, type TestTarget, withoutUndefined } from '../../trial/project/project.ts';
 import { systemOf } from '../../trial/spec/definitions.ts';
 import { listFaultsOfAll } from '../../trial/spec/possible-faults.ts';
+import { hasServers } from '../../trial/spec/world-kind.ts';
 import { hashOf } from '../hash.ts';
 import { chooseDefaultWorld } from '../hunt/processes/plan.ts';
 import { chooseHostedWorkloads } from '../hunt/workloads.ts';
 import { hasBothWorlds, SIMULATED_SERVERS_MIN } from '../hunt/worlds.ts';
-import { runsSlowly } from '../slow-trials.ts';
 import { QUICK_HUNT_MS } from './budget.ts';
 import { listMainMatrices } from './build-items.ts';
 import { parseConfiguredSpec } from './matrix.ts';
@@ -111,7 +111,7 @@ function buildHunt(
   const faultWorld = mayUseBothWorlds && faultFree.network === 'namespaces' ? 'simulator' : world;
   const spec = parseConfiguredSpec('the hunt', { ...input, world: faultWorld });
   const { planningMs, trialMs, failovers } = SHORTEST_HUNT;
-  const choosesWorkloads = runsSlowly(faultFree) || chooseHostedWorkloads(fields).length > 1;
+  const choosesWorkloads = hasServers(faultFree) || chooseHostedWorkloads(fields).length > 1;
   const testedFields = {
     ...(matrixFaults !== null && {
       faults: listFaultsOfAll(spec, matrixFaults).filter(
@@ -133,7 +133,7 @@ function buildHunt(
     timeMs: time,
     finds,
     asked: config.hunt.faults && spec.faults,
-    leastMs: runsSlowly(faultFree) ? planningMs + (time ?? trialMs) + failovers * failoverMs : QUICK_HUNT_MS,
+    leastMs: hasServers(faultFree) ? planningMs + (time ?? trialMs) + failovers * failoverMs : QUICK_HUNT_MS,
     estimateMs: 0,
     limitMs: Number.MAX_SAFE_INTEGER,
   };

@@ -14,12 +14,12 @@ import { specFieldsOf } from '../../trial/project/project.ts';
 import { type SpecNames, systemOf } from '../../trial/spec/definitions.ts';
 import { buildOriginalSpec } from '../../trial/spec/original.ts';
 import type { CompleteSpec } from '../../trial/spec/schema.ts';
+import { hasServers } from '../../trial/spec/world-kind.ts';
 import { isSimulated } from '../../world/name.ts';
 import { CORPUS_DIRECTORY, type CorpusEntry, readCorpus } from '../corpus/corpus.ts';
 import { hashOf } from '../hash.ts';
 import { countOriginalRuns, countRuns, type TryRange } from '../repro/certainty.ts';
 import { buildNeighbourSpec, fitSpecToFailover } from '../repro/neighbours.ts';
-import { runsSlowly } from '../slow-trials.ts';
 import { requireUniqueIds, resolveMainTarget, SLACK_MS } from './build-items.ts';
 import { estimateTrialMs, longestRealMs, type MatrixCell } from './matrix.ts';
 import type { CorpusItem, Regression } from './plan-item.ts';
@@ -149,7 +149,7 @@ function estimateRunMs({ runMs, tries = 1, spec: recorded }: CorpusEntry, spec: 
   const margin = isSimulated(spec) ? MARGIN.simulated : MARGIN.realTime;
   if (runMs !== undefined && spec.world === recorded.world)
     return Math.ceil((runMs * margin * spec.timeMs) / recorded.timeMs);
-  if (runsSlowly(spec)) return estimateTrialMs(spec);
+  if (hasServers(spec)) return estimateTrialMs(spec);
   return systemOf(spec).runsPrograms ? PROGRAM_RUN_MS : Math.ceil(HOSTED_ENTRY_MS / tries);
 }
 
@@ -186,7 +186,7 @@ function buildCorpusItem(
     return { ...common, system, seed: null, regression: { ...entry, spec: tested }, limitMs: SLACK_MS };
   }
   const { spec } = entry;
-  const limitOf = (run: CompleteSpec): number => (runsSlowly(run) ? longestRealMs(run) : estimateTrialMs(run));
+  const limitOf = (run: CompleteSpec): number => (hasServers(run) ? longestRealMs(run) : estimateTrialMs(run));
   return {
     ...common,
     ...(spec.bugs.length > 0 && { title: `planted bug: ${name}` }),

@@ -12,11 +12,13 @@ import { hasServers } from '../../trial/spec/world-kind.ts';
 /** The fields of the preflight that this trial needs. Null if it has its own, or the built-in cluster needs none. */
 export function selectPreflightFields(spec: CompleteSpec) {
   if (spec.onlyPreflight || hasServers(spec) || systemOf(spec).selfTest !== undefined) return null;
-  const { environment, startMs, recoveryMs, systemRecoveryMs, deletes, shapes, valueBytes } = spec;
+  const { nodes, date, environment, startMs, recoveryMs, systemRecoveryMs, deletes, shapes, valueBytes } = spec;
   const faultFree = { seed: 0, world: 'simulator', faults: [], check: { invariants: false }, onlyPreflight: true };
   const data = shapesOf(spec) && { shapes, valueBytes };
   return {
     ...selectTestedFields(spec),
+    nodes,
+    date,
     environment,
     startMs,
     recoveryMs,

@@ -7,10 +7,10 @@ import { readReproCounts } from '../../history/store/repro-counts.ts';
 import type { ResultsDatabase } from '../../history/store/results-database.ts';
 import type { TrialRow } from '../../history/store/stored-trial.ts';
 import { pluralize } from '../../runtime/text.ts';
+import { hasServers } from '../../trial/spec/world-kind.ts';
 import { isSimulated } from '../../world/name.ts';
 import type { RecordedFailure } from '../failure/failure.ts';
 import { saveFailureRate } from '../failure/stored.ts';
-import { runsSlowly } from '../slow-trials.ts';
 import { type FailureRate, limitsOf, planTries, sumRates } from './certainty.ts';
 import { buildNeighbourSpec } from './neighbours.ts';
 import type { ProgressListener } from './progress.ts';
@@ -26,7 +26,7 @@ export const NO_RUNS: FailureRate = { same: 0, tries: 0 };
 
 type RateOptions = Pick<RepeatOptions, 'runner' | 'signal' | 'budgetMs' | 'atOnce' | 'onTry' | 'failFast'>;
 
-const sampleLimitsOf = ({ spec }: RecordedFailure) => (runsSlowly(spec) ? LIMITS.slow : LIMITS.quick);
+const sampleLimitsOf = ({ spec }: RecordedFailure) => (hasServers(spec) ? LIMITS.slow : LIMITS.quick);
 
 /** Goes on after the runs `before`, which the result leaves out. */
 export function measureRate(failure: RecordedFailure, options: RateOptions, before = NO_RUNS): Promise<RepeatResult> {

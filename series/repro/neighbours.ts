@@ -53,8 +53,9 @@ const canMeasureFailover = (spec: CompleteSpec): boolean => worldKindOf(spec) ==
 /** The time that the system needs to replace a leader: measured for simulated programs, and otherwise as it states. */
 export async function measureFailoverMs(spec: CompleteSpec, runner: Runner, { tally, signal }: SeriesOptions) {
   if (!canMeasureFailover(spec)) return systemOf(spec).failoverMs || undefined;
-  const { check, startMs, recoveryMs, systemRecoveryMs, world, environment } = spec;
-  const tested = { ...selectTestedFields(spec), check, startMs, recoveryMs, systemRecoveryMs, world, environment };
+  const { nodes, date, check, startMs, recoveryMs, systemRecoveryMs, world, environment } = spec;
+  const limits = { check, startMs, recoveryMs, systemRecoveryMs };
+  const tested = { ...selectTestedFields(spec), ...limits, nodes, date, world, environment };
   const runCalibration = async (seed: number, timeMs: number) => {
     const seeded = { ...tested, seed };
     const trial = await runner.run(buildCalibrationSpec(seeded, timeMs), {

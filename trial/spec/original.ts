@@ -9,20 +9,9 @@
 import { InputError } from '../input-error.ts';
 import type { CompleteSpec, SpecInput } from './schema.ts';
 import { parseSpec } from './spec.ts';
+import { TESTED_FIELDS } from './tested.ts';
 
-const SHARED_FIELDS: readonly string[] = [
-  'system',
-  'options',
-  'network',
-  'environment',
-  'bugs',
-  'workload',
-  'model',
-  'expect',
-  'holdMs',
-  'definitions',
-  'original',
-] satisfies (keyof CompleteSpec)[];
+const SHARED_FIELDS: readonly string[] = [...TESTED_FIELDS, 'environment', 'original'];
 
 const selectShared = (spec: object) =>
   Object.fromEntries(Object.entries(spec).filter(([name]) => SHARED_FIELDS.includes(name)));

@@ -1,8 +1,25 @@
-/** What a trial tests, apart from its scenario. Every new scenario that is derived from a spec starts from this. */
+/**
+ * What a trial tests: a store, and the promise that it must keep. The other fields of a spec say how it is tested.
+ * Every spec that is derived from another one keeps these.
+ */
 
-import type { Spec } from './schema.ts';
+import type { SpecInput } from './schema.ts';
 
-export function selectTestedFields(spec: Spec) {
-  const { system, options, network, date, workload, model, expect, holdMs, nodes, definitions } = spec;
-  return { system, options, network, date, workload, model, expect, holdMs, nodes, definitions };
-}
+export const TESTED_FIELDS = [
+  'system',
+  'options',
+  'workload',
+  'model',
+  'expect',
+  'bugs',
+  'network',
+  'holdMs',
+  'definitions',
+] as const satisfies (keyof SpecInput)[];
+
+type TestedField = (typeof TESTED_FIELDS)[number];
+
+export type Tested = Pick<SpecInput, TestedField>;
+
+export const selectTestedFields = <Fields extends Tested>(spec: Fields) =>
+  Object.fromEntries(TESTED_FIELDS.map((name) => [name, spec[name]])) as Pick<Fields, TestedField>;

@@ -23,8 +23,8 @@ export function worldKindOf(spec: Placed): WorldKind {
 }
 
 /**
- * Whether the nodes are servers, real or simulated. Nothing goes wrong before the nemesis begins, a failover or a
- * restart may take seconds, and the nodes' state cannot be read between two events.
+ * Whether the nodes are servers, real or simulated. Nothing goes wrong before the nemesis begins, a trial or a
+ * failover may take seconds, and the nodes' state cannot be read between two events.
  */
 export const hasServers = (spec: Placed): boolean => ['processes', 'servers'].includes(worldKindOf(spec));
 

@@ -1,5 +1,6 @@
 /** Looks for a smaller trial with the same failure. One on processes moves into the simulator if it can. */
 
+import { hasServers } from '../../../trial/spec/world-kind.ts';
 import { parseStoredVerdict } from '../../../trial/stored.ts';
 import type { Oracle } from '../../../trial/verdict/oracle.ts';
 import { oracleOf } from '../../../trial/verdict/oracle.ts';
@@ -9,7 +10,6 @@ import { whyNotSimulatable } from '../../repro/other-world.ts';
 import type { WorldResults } from '../../shrink/both-worlds.ts';
 import { shrinkInBothWorlds } from '../../shrink/both-worlds.ts';
 import { shrinkAndStore } from '../../shrink/store-shrunk.ts';
-import { runsSlowly } from '../../slow-trials.ts';
 import type { Stage } from '../find.ts';
 
 /** By the speed of its trials. */
@@ -18,7 +18,7 @@ const SHRINK_MS = { quick: 20_000, slow: 120_000 };
 export const shrink: Stage = async (find, context) => {
   const { spec, failure, trial, run, experiment } = find;
   if (failure?.fingerprint.outcome !== 'violation' || !find.isReproduced) return {};
-  const { store: database, shrinkMs = runsSlowly(spec) ? SHRINK_MS.slow : SHRINK_MS.quick, world } = context;
+  const { store: database, shrinkMs = hasServers(spec) ? SHRINK_MS.slow : SHRINK_MS.quick, world } = context;
   const budgetMs = Math.min(shrinkMs, context.endsAt - performance.now());
   const oracle = trial ? oracleOf(parseStoredVerdict(database.getTrial(trial.id))) : run?.oracle;
   const options = { ...context, oracle: oracle as Oracle, budgetMs, onProgress: context.report };

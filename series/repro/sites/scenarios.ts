@@ -58,14 +58,14 @@ function withLongWait(fault: ScheduledFault): ScheduledFault {
 
 /** One seed of each of these scenarios that suits the store. */
 function listHuntScenarios(spec: CompleteSpec, crashKind: string, names: readonly string[]): CompleteSpec[] {
-  const { workload, nodes, check, deletes, largeValues, startMs, environment } = spec;
+  const { workload, nodes, date, check, deletes, largeValues, startMs, environment } = spec;
   const recoveryMs = givenRecoveryMs(spec);
   const faults = [crashKind, ...listPossibleFaults(spec).filter(compactsLogs)];
   const hunt: Hunt = {
     kind: 'servers',
     world: 'simulator',
     bugs: [],
-    target: { ...selectTestedFields(spec), check, deletes, largeValues, faults },
+    target: { ...selectTestedFields(spec), nodes, date, check, deletes, largeValues, faults },
     plan: { workloads: [workload], sizes: [nodes], faults, timeMs: null, startMs, recoveryMs, leftOut: {} },
   };
   const suitable = listScenarioNames(hunt);

@@ -20,6 +20,12 @@ it('a hunt continues after a change of faults, size or order, or if it states a 
   expect(hashTarget(withoutDefaults(stated), [])).toBe(hashTarget({ system: 'etcd' }, []));
 });
 
+it('a hunt continues under the key that an earlier release has stored', () => {
+  expect(hashTarget({ system: 'etcd', options: { a: 1 }, workload: 'set' }, ['x'])).toBe(
+    'a9d494eea00c3010832d452bf4c78d731ec1652164a88baec5efee4493abd8b4',
+  );
+});
+
 it('a hunt of another target begins anew', () => {
   const targets: HuntTarget[] = [
     {},
