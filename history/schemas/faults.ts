@@ -94,7 +94,12 @@ export const strikeSchema = z.object({
   side: names.readonly().exactOptional(),
 });
 
-const lostFile = someOf({ syncs: z.number(), syncedAgoMs: z.number().nullable(), reordered: z.boolean() }).extend({
+const lostFile = someOf({
+  syncs: z.number(),
+  syncedAgoMs: z.number().nullable(),
+  reordered: z.boolean(),
+  syncFailed: z.boolean(),
+}).extend({
   path: z.string(),
   bytes: z.number(),
 });

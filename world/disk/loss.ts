@@ -8,6 +8,8 @@ export type LostData = {
   readonly bytes: number;
   /** Unsynced bytes that were written after lost ones have survived. */
   readonly reordered?: true;
+  /** A sync of these bytes had failed, and they were not written again. */
+  readonly syncFailed?: true;
   readonly syncedAgoMs: number | null;
   /** The number of sync calls on this file. */
   readonly syncs: number;

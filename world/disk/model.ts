@@ -12,10 +12,12 @@
  * - A file that replaces another, by a rename or by a truncation to nothing and a close, puts its data in the journal
  *   (auto_da_alloc).
  * - A file's other unsynced writes survive sector by sector, in any order (survivors.ts).
+ * - Data whose sync has failed is not saved by a later sync (failed-pages.ts).
  */
 
 import type { TearSeed } from '../world.ts';
 import { BLOCK_BYTES, FileBlocks } from './blocks.ts';
+import { addFailedPages, type FailedPages, listPages, undoFailedPages } from './failed-pages.ts';
 import { collectPaths, Errno, type FileContents, hasType, type Inode, type Ownership } from './inode.ts';
 import type { PowerCutLoss, UndoneChange } from './loss.ts';
 import { RangeSet } from './ranges.ts';
@@ -74,6 +76,7 @@ export class DiskModel {
   /** Truncated to nothing, and not closed since. */
   readonly #rewritten = new WeakSet<Inode>();
   readonly #unlinked = new Set<Inode>();
+  #failedPages = new Map<Inode, FailedPages>();
   #lastId = 0;
 
   constructor(root: Ownership, contents: FileContents, nowMs: () => number, undoBytesMax = UNDO_BYTES_MAX) {
@@ -96,6 +99,7 @@ export class DiskModel {
       uncommitted: inodes.map((inode) => this.#uncommitted.get(inode)),
       rewritten: inodes.filter((inode) => this.#rewritten.has(inode)),
       unlinked: [...this.#unlinked],
+      failedPages: this.#failedPages,
       lastId: this.#lastId,
     };
   }
@@ -104,6 +108,7 @@ export class DiskModel {
   load(saved: SavedDiskModel): void {
     this.root = saved.root;
     this.#lastId = saved.lastId;
+    this.#failedPages = saved.failedPages;
     this.#undoLog.load(saved.undoLog);
     for (const record of saved.journal) this.#journal.push(record);
     for (const inode of saved.rewritten) this.#rewritten.add(inode);
@@ -194,6 +199,7 @@ export class DiskModel {
 
   write(file: Inode, at: number, bytes: Uint8Array, onUndo?: UndoListener): void {
     this.touch(file);
+    this.#markDirty(file, at, at + bytes.length);
     this.#undoLog.write(file, at, bytes, onUndo);
     this.#limitMemory();
   }
@@ -202,6 +208,7 @@ export class DiskModel {
   writeDirect(file: Inode, at: number, bytes: Uint8Array, onUndo?: UndoListener): void {
     this.touch(file);
     const end = at + bytes.length;
+    this.#markDirty(file, at, end);
     const starts = [...new Set([at, file.size, ...file.blocks.boundsIn(at, end)])]
       .filter((start) => start >= at && start < end)
       .sort((a, b) => a - b);
@@ -216,6 +223,7 @@ export class DiskModel {
   truncate(file: Inode, size: number): void {
     const canUndo = file.size - size <= this.#undoBytesMax;
     if (size <= file.size) file.blocks.free(size, Number.POSITIVE_INFINITY);
+    this.#markDirty(file, size, file.size);
     if (size === 0) this.#rewritten.add(file);
     this.#addToJournal('resize', file, [], [this.#undoLog.truncate(file, size, canUndo)]);
     if (!canUndo) this.syncAll();
@@ -233,6 +241,7 @@ export class DiskModel {
   punchHole(file: Inode, at: number, end: number): void {
     if (at >= file.size) return;
     const until = Math.min(end, file.size);
+    this.#markDirty(file, at, until);
     for (let from = at; from < until; from += ZEROS_BYTES_MAX) {
       const zeros = new Uint8Array(Math.min(ZEROS_BYTES_MAX, until - from));
       const change = this.#undoLog.write(file, from, zeros);
@@ -264,6 +273,24 @@ export class DiskModel {
     if (needsJournal) this.#commitAll();
   }
 
+  /** A `sync` that has returned an error. */
+  failSync(file: Inode, range: FileRange = [0, file.size]): void {
+    const submitted = new Set(this.#journal.flatMap(({ dataChanges }) => dataChanges));
+    const writes = this.#undoLog.listLatestWrites(file, (change) => !submitted.has(change));
+    addFailedPages(this.#failedPages.getOrInsert(file, new Map()), writes, range);
+  }
+
+  /**
+   * Lets the data whose sync has failed count as unsynced or durable like any other, in one file or in all.
+   *
+   * Call it when a node starts. A store that exits at the error reads that data from memory at its restart, and builds
+   * on it. Linux can then lose acknowledged writes, but nearly every store accepts that risk.
+   */
+  forgetFailedSyncs(file?: Inode): void {
+    if (file === undefined) this.#failedPages.clear();
+    else this.#failedPages.delete(file);
+  }
+
   syncAll(): void {
     for (const file of this.#undoLog.files) this.#undoLog.markDurable(file);
     this.#commitAll();
@@ -273,6 +300,7 @@ export class DiskModel {
   makeDurable(kept: Inode): void {
     const affectsInode = ({ inode, replaced }: JournalRecord): boolean =>
       inode === kept || replaced.some((entry) => entry.inode === kept);
+    this.forgetFailedSyncs(kept);
     this.#undoLog.markDurable(kept);
     this.#commit(this.#journal.findLastIndex(affectsInode) + 1);
   }
@@ -293,6 +321,7 @@ export class DiskModel {
       this.#undoLog.markDurable(inode);
       // A directory that was moved out still has its entries.
       for (const name of inode.entries.keys()) this.#setEntry({ directory: inode, name, inode: undefined });
+      this.forgetFailedSyncs(inode);
       this.#unlinked.delete(inode);
       this.#inodes.delete(inode.id);
       if (hasType('file', inode)) this.#contents.free(inode.id);
@@ -308,15 +337,18 @@ export class DiskModel {
     const lastCommitted = records[0]?.lastChange ?? this.#undoLog.lastNumber;
     for (const { replaced } of records.toReversed()) for (const entry of replaced) this.#setEntry(entry);
     for (const { onUndo } of records) onUndo?.();
-    const busiest = this.#undoLog.files
+    const busiest = [...new Set([...this.#undoLog.files, ...this.#failedPages.keys()])]
       .map((file) => ({ file, unsyncedCount: this.#undoLog.unsynced(file).length }))
       .sort((a, b) => b.unsyncedCount - a.unsyncedCount);
     const files = busiest.flatMap(({ file }) => {
       const path = paths.get(file);
-      const lost = this.#undoLog.undo(file, (log) => survivors.drawRanges(log, lastCommitted));
+      const unsynced = this.#undoLog.undo(file, (log) => survivors.drawRanges(log, lastCommitted));
+      const failedBytes = undoFailedPages(this.#failedPages.get(file) ?? new Map(), file, this.#contents);
+      const lost = failedBytes === 0 ? unsynced : { bytes: unsynced.bytes + failedBytes, syncFailed: true as const };
       const syncedAgoMs = file.syncedAtMs === null ? null : this.#nowMs() - file.syncedAtMs;
       return path === undefined || lost.bytes === 0 ? [] : [{ path, ...lost, syncedAgoMs, syncs: file.syncs }];
     });
+    this.forgetFailedSyncs();
     const allPaths = new Map([...collectPaths(this.root), ...paths]);
     return {
       files,
@@ -366,6 +398,12 @@ export class DiskModel {
     this.#journal.push({ atMs: this.#nowMs(), kind, inode, replaced, dataChanges, lastChange, syncs, onUndo });
     this.touch(inode);
     this.#limitMemory();
+  }
+
+  /** The next sync writes these pages whole, even if an earlier one has failed to. */
+  #markDirty(file: Inode, at: number, end: number): void {
+    const pages = this.#failedPages.get(file);
+    if (pages !== undefined) for (const page of listPages([at, end])) pages.delete(page);
   }
 
   #hasDataInJournal(file: Inode): boolean {

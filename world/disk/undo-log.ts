@@ -77,6 +77,12 @@ export class UndoLog {
     return this.#changes.get(file)?.filter(({ isDurable }) => !isDurable) ?? [];
   }
 
+  /** The file's last changes, as far back as they are unsynced writes that satisfy `isWanted`. */
+  listLatestWrites(file: Inode, isWanted: (write: FileChange) => boolean): FileChange[] {
+    const log = this.#changes.get(file) ?? [];
+    return log.slice(log.findLastIndex((change) => change.isDurable || change.isMetadata || !isWanted(change)) + 1);
+  }
+
   read(file: Inode, at: number, length: number): Uint8Array {
     const available = Math.min(length, file.size - at);
     return available > 0 ? this.#contents.read(file.id, at, available) : NO_BYTES;

@@ -127,6 +127,7 @@ function describeLostBytes(file: LostData['files'][number]): string {
   const isUnsynced = file.syncs === 0 && file.syncedAgoMs === null;
   const notes = [
     ...(isUnsynced ? ['not synced since the start'] : []),
+    ...(file.syncFailed === true ? ['their sync had failed, and on Linux a later one does not save them'] : []),
     ...(file.reordered === true ? ['bytes that were written later survived'] : []),
   ];
   return `${formatBytes(file.bytes)} of ${formatPath(file.path)}${notes.length > 0 ? ` (${notes.join('; ')})` : ''}`;

@@ -173,6 +173,59 @@ describe('the disk model', () => {
     await fc.assert(property, { seed: 1, numRuns: 200 });
   });
 
+  it('after failed syncs, loses only bytes that a page cache like that of Linux loses', async () => {
+    const call = fc.constantFrom('write', 'write', 'direct', 'truncate', 'sync', 'fail');
+    const calls = fc.array(fc.tuple(call, fc.nat(16_000), fc.integer({ min: 1, max: 6000 })), { size: 'medium' });
+    const property = fc.property(calls, (all) => {
+      const { disk, open, read } = inMemory();
+      const file = open('a');
+      let drive: Buffer = Buffer.alloc(0);
+      const dirty = new Set<number>();
+      for (const [index, [f, at, length]] of [...all, ['sync', 0, 0] as const].entries()) {
+        if (f === 'truncate') {
+          disk.truncate(file, at);
+          drive = resized(drive, at);
+        } else if (f === 'write' || f === 'direct') {
+          disk[f === 'direct' ? 'writeDirect' : 'write'](file, at, Buffer.alloc(length, index + 1));
+          for (let page = at - (at % 4096); page < at + length; page += 4096) dirty.add(page);
+          if (f === 'direct') drive = written(drive, at, Buffer.alloc(length, index + 1));
+        } else {
+          disk[f === 'sync' ? 'sync' : 'failSync'](file);
+          if (f === 'sync') for (const page of dirty) drive = written(drive, page, disk.read(file, page, 4096));
+          dirty.clear();
+        }
+      }
+      const cached = read(file);
+      disk.cutPower(null);
+      const left = read(file);
+      expect(left).toHaveLength(cached.length);
+      expect(cached.findIndex((byte, at) => byte === (drive[at] ?? 0) && byte !== left[at])).toBe(-1);
+    });
+    await fc.assert(property, { numRuns: 200 });
+  });
+
+  it.each([
+    ['syncs again', 'o00'],
+    ['appends to the last page', 'o0n'],
+    ['writes all again', 'nnn'],
+    ['restarts', 'nnn'],
+    ['loses power at once', 'o'],
+  ])('if a store %s after a failed sync of three pages, keeps "%s"', (step, expected) => {
+    const { disk, open, read } = inMemory();
+    const file = open('a');
+    disk.write(file, 0, Buffer.alloc(4096, 'o'));
+    disk.sync(file);
+    disk.write(file, 0, Buffer.alloc(9000, 'n'));
+    disk.failSync(file);
+    if (step === 'appends to the last page') disk.write(file, 9000, Buffer.from('n'));
+    if (step === 'writes all again') disk.write(file, 0, read(file));
+    if (step === 'restarts') disk.forgetFailedSyncs();
+    if (step !== 'loses power at once') disk.sync(file);
+    disk.cutPower(null);
+    const firstBytes = read(file).filter((_, at) => at % 4096 === 0);
+    expect(String(firstBytes).replaceAll('\0', '0')).toBe(expected);
+  });
+
   it('frees a deleted file once it is closed', () => {
     const { disk, files, open } = inMemory();
     const file = Object.assign(open('a'), { references: 1 });

@@ -16,6 +16,8 @@ export type DiskCommand =
   | { readonly order: 'stall'; readonly ms: number }
   | { readonly order: 'release' }
   | { readonly order: 'sync' }
+  /** The node is about to start. */
+  | { readonly order: 'start' }
   /**
    * Cuts the power. `tearSeed` selects unsynced data that survives; with null, none does. This command and 'unmount'
    * end the process and leave a plain folder.

@@ -57,6 +57,7 @@ function handleCommand(command: DiskCommand): void {
   else if (kind === 'stall') drive.stall(command.ms);
   else if (kind === 'release') drive.release();
   else if (kind === 'sync') disk.syncAll();
+  else if (kind === 'start') disk.forgetFailedSyncs();
   else if (kind === 'cut') {
     // The seed selects the unsynced writes that survive the power cut.
     const loss = disk.cutPower(command.tearSeed);

@@ -123,6 +123,7 @@ function createHandlers(
     // Data becomes durable in the same step that answers, so no answered sync can be lost.
     drive.sync(inode, (error) => {
       if (error === null) disk.sync(inode, isDataOnly, range);
+      else disk.failSync(inode, range);
       reply(id, error);
     });
     return null;

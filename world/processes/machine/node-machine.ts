@@ -105,7 +105,10 @@ export class NodeMachine {
   async start(): Promise<Evidence> {
     const starting = await this.#enqueue(async () => {
       if (this.#usesMount && this.#disk === null && !this.#isOff) await this.#mount();
-      if (this.#supervisor.lifecycle.current === null) this.#faultHistory.noteStart(await this.#applyDiskFault());
+      if (this.#supervisor.lifecycle.current === null) {
+        await this.#sendToDisk({ order: 'start' });
+        this.#faultHistory.noteStart(await this.#applyDiskFault());
+      }
       const ready = this.#supervisor.start();
       // The promise is wrapped, so that the queue does not wait for the node to become ready.
       return { ready };

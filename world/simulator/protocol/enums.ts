@@ -119,6 +119,7 @@ export const DISK_REPORTS = [
   'moved-data',
   'syncing-deleted',
   'syncing-range',
+  'sync-failed',
 ] as const;
 
 /** The fault that the disk command 'set-condition' injects. */

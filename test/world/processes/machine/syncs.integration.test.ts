@@ -12,7 +12,7 @@ import ctypes, mmap, os, socketserver, sys
 libc = ctypes.CDLL(None, use_errno=True)
 os.makedirs('folder', exist_ok=True)
 file = os.open('folder/file', os.O_RDWR | os.O_CREAT)
-os.write(file, b'old')
+if os.fstat(file).st_size == 0: os.write(file, b'old')
 os.fsync(file)
 mapped = mmap.mmap(file, 3)
 class Handler(socketserver.StreamRequestHandler):
@@ -68,6 +68,21 @@ describe.skipIf(lacks('mount', 'perl'))("a node's mounted disk", () => {
     await run(write);
     await run(sync);
     expect({ left: await cutAndRead(), failures }).toEqual({ left, failures: [] });
+  });
+
+  it.each([
+    ['goes on', 'old'],
+    ['restarts', 'new'],
+  ])('if a program %s after a failed sync and syncs again, keeps "%s"', async (step, left) => {
+    const { world, run, setFault, cutAndRead } = await startNode();
+    await run(WRITE);
+    await setFault({ kind: 'sync-error' });
+    expect(await run('libc.fsync(file)')).toBe('-1');
+    await setFault({ kind: 'none' });
+    if (step === 'restarts')
+      for (const act of [world.crashes.kill, world.crashes.restart]) await new Promise((done) => act('n1', done));
+    expect(await run('libc.fsync(file)')).toBe('0');
+    expect(await cutAndRead()).toBe(left);
   });
 
   it('fails syncfs when its syncs fail', async () => {

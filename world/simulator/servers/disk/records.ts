@@ -40,6 +40,7 @@ export type DiskReport = { readonly path: string } & (
   /** The next report is 'synced', and covers only this part of the file. */
   | { readonly kind: 'syncing-range'; readonly start: number; readonly end: number }
   | { readonly kind: 'synced'; readonly isDataOnly: boolean }
+  | { readonly kind: 'sync-failed'; readonly start: number; readonly end: number }
   /** An injected fault has made a call fail. */
   | { readonly kind: 'refused' }
   /** A write outside the folder. Its path is absolute. */
@@ -78,6 +79,7 @@ export function decodeDiskReport(record: EmittedRecord): DiskReport {
     case 'measured':
       return { kind, path, size: values[0] };
     case 'syncing-range':
+    case 'sync-failed':
     case 'punched':
     case 'reserved':
       return { kind, path, start: values[0], end: values[1] };

@@ -40,6 +40,8 @@ export class DiskTracker {
    * bytes that a write, a truncation or a removal has replaced are unknown too.
    */
   readonly #untrackedFiles = new Set<Inode>();
+  /** A write through a mapping goes unseen if it changes no byte, but it repairs a failed sync like any other. */
+  readonly #mappedFiles = new WeakSet<Inode>();
   /** Files that came from outside the folder since the setup. The data that they brought counts as synced. */
   #movedFiles = new WeakSet<Inode>();
   /** The paths of the reports that did not fit the model. */
@@ -144,10 +146,17 @@ export class DiskTracker {
   catchUp(): string[] {
     if (this.#cancelCatchUp !== null) {
       this.#cancelCatchUp();
+      this.#model.forgetFailedSyncs();
       this.#model.syncAll();
     }
     this.#cancelCatchUp = null;
     return adoptFolder(this.#folder, this.#model, this.#pages);
+  }
+
+  noteStart(): void {
+    this.#model.forgetFailedSyncs();
+    // The user's system definition may have written a configuration file while the node was down.
+    this.catchUp();
   }
 
   syncAll(): void {
@@ -163,6 +172,7 @@ export class DiskTracker {
     const paths = collectPaths(this.#model.root);
     const untracked = [...this.#untrackedFiles].flatMap((file) => paths.get(file) ?? []);
     for (const file of this.#untrackedFiles) this.#model.makeDurable(file);
+    for (const file of paths.keys()) if (this.#mappedFiles.has(file)) this.#model.forgetFailedSyncs(file);
     this.#runWriteback();
     const loss = applyPowerCut(this.#folder, this.#model, this.#pages, tearSeed);
     const remaining = [...collectPaths(this.#model.root)];
@@ -216,6 +226,9 @@ export class DiskTracker {
         break;
       case 'closed':
         model.close(this.#findInode(path));
+        break;
+      case 'mapped':
+        this.#mappedFiles.add(this.#lookUp(path) ?? model.root);
         break;
       case 'mapped-write': {
         const file = this.#findInode(path);
@@ -271,6 +284,9 @@ export class DiskTracker {
         if (this.#untrackedFiles.has(inode)) model.sync(model.root);
         break;
       }
+      case 'sync-failed':
+        model.failSync(this.#findInode(path), [report.start, report.end]);
+        break;
       case 'all-synced':
         model.syncAll();
     }

@@ -38,14 +38,15 @@ void begin_sync(struct thread *thread, enum disk_work work, const char *path, in
   wait_for_disk(thread, work, is_stalled ? NEVER - now() : MAX(ns, current_drive()->stalled_until - now()));
 }
 
-/* Returns false if the sync has failed, or the node has halted. */
-static bool check_sync_faults(struct thread *thread, const char *path) {
+/* Returns false if the sync of this range of the file has failed, or the node has halted. */
+static bool check_sync_faults(struct thread *thread, const char *path, off_t start, off_t end) {
   if (check_file_crash_point(thread, CRASH_BEFORE, CRASH_AT_SYNC, path)) return false;
   // Writes through a mapping can fail only here, at msync.
   bool fails = current_drive()->fault == DISK_FAULT_SYNC_ERROR ||
                (current_drive()->fault == DISK_FAULT_WRITE_ERROR && call_number(thread) == SYS_msync);
   // sync(2) cannot return an error.
   if (!fails || call_number(thread) == SYS_sync) return true;
+  report_change(REPORT_SYNC_FAILED, path, start, end);
   fail_disk_call(thread, EIO);
   return false;
 }
@@ -63,7 +64,7 @@ static void complete_sync(struct thread *thread, const char *path, long result) 
 }
 
 void end_sync(struct thread *thread, const char *path, bool is_data_only) {
-  if (!check_sync_faults(thread, path)) return;
+  if (!check_sync_faults(thread, path, 0, INT64_MAX)) return;
   flush_mapped_range(thread->disk_inode, 0, INT64_MAX);
   note_synced(path, thread->disk_inode, is_data_only);
   complete_sync(thread, path, 0);
@@ -71,8 +72,8 @@ void end_sync(struct thread *thread, const char *path, bool is_data_only) {
 
 /* For a write with O_SYNC or O_DSYNC, Linux syncs only the pages that it has touched. */
 void end_write_sync(struct thread *thread, const char *path, bool is_data_only, const struct file_write *write) {
-  if (!check_sync_faults(thread, path)) return;
   off_t page = getpagesize(), end = write->offset + write->length;
+  if (!check_sync_faults(thread, path, write->offset, end)) return;
   flush_mapped_range(thread->disk_inode, write->offset / page * page, roundup(end, page));
   report_change(REPORT_SYNCING_RANGE, path, write->offset, end);
   note_synced(path, thread->disk_inode, is_data_only);
@@ -140,7 +141,7 @@ bool sync_mappings(struct thread *thread) {
   struct mapped_range first, next;
   bool is_inside = find_next_mapping(thread, maps, &first);
   if (is_inside && !thread->is_retrying) begin_sync(thread, DISK_SYNCING, first.path, note_written(first.inode)->inode);
-  else if (is_inside && check_sync_faults(thread, first.path)) {
+  else if (is_inside && check_sync_faults(thread, first.path, first.start, first.end)) {
     sync_mapped_range(&first);
     while (find_next_mapping(thread, maps, &next)) sync_mapped_range(&next);
     complete_sync(thread, first.path, 0);
@@ -153,7 +154,7 @@ bool sync_everything(struct thread *thread) {
   mode_t type = call_number(thread) == SYS_sync ? S_IFDIR : get_fd_copy(thread->process, argument(thread, 0)).type;
   if (!thread->is_retrying && type != S_IFREG && type != S_IFDIR) return false;
   if (!thread->is_retrying) begin_sync(thread, DISK_SYNCING, "", 0);
-  else if (check_sync_faults(thread, "")) {
+  else if (check_sync_faults(thread, "", 0, 0)) {
     scan_mapped_files();
     EACH(file, current_drive()->files) file->is_unsynced = false;
     report_change(REPORT_ALL_SYNCED, "", 0, 0);

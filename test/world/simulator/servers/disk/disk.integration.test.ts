@@ -128,6 +128,21 @@ describe.skipIf(lacks('python3') || (await lacksPtrace()))("a simulated server's
     expect(machine.disk.counts).toMatchObject({ slowed: 1, refused: 0 });
   });
 
+  it.each([
+    ['goes on', 'old'],
+    ['restarts', 'new'],
+  ])('if a program %s after a failed sync and syncs again, keeps "%s"', async (step, left) => {
+    const machine = await createMachine();
+    machine.run("f = opened('f'); write(f, b'old'); sync()");
+    machine.disk.setFault({ kind: 'sync-error' });
+    expect(machine.run("pwrite(f, b'new', 0); fsync(f)")).toBe('EIO');
+    machine.disk.setFault({ kind: 'none' });
+    if (step === 'restarts') machine.kill();
+    expect(machine.run("f = opened('f'); fsync(f); said = drain(f)")).toBe('new');
+    expect(machine.cut().lost?.files).toMatchObject(left === 'old' ? [{ path: 'f', bytes: 3, syncFailed: true }] : []);
+    expect(machine.read('f')).toBe(left);
+  });
+
   it('holds syncs back until the cut, and no longer', async () => {
     const machine = await createMachine();
     machine.run("f = opened('f'); fsync(f)");
