@@ -3,6 +3,7 @@
 import { MS } from '../history/time-units.ts';
 import type { FaultParams, FaultRecord } from '../history/trial-records.ts';
 import { chance, draws } from '../runtime/draw.ts';
+import type { World } from '../world/world.ts';
 import { crashPointSchema, type PlannedCrashPoint } from './faults/at-crash-point.ts';
 import { crashesAbruptly } from './lookup.ts';
 import { paramsOf, withParams } from './scheduling/params.ts';
@@ -10,6 +11,10 @@ import type { ScheduledFault } from './scheduling/schedule.ts';
 
 export const crashPointOf = (fault: ScheduledFault): PlannedCrashPoint | undefined =>
   crashesAbruptly(fault) ? crashPointSchema.safeParse(paramsOf(fault).point).data : undefined;
+
+/** Such a crash comes before the trial's other phases. On processes it is an ordinary one, as any point is ignored. */
+export const crashesFirstStart = (fault: ScheduledFault, { crashPoints }: World): boolean =>
+  crashPoints !== undefined && crashPointOf(fault)?.firstStart === true;
 
 export const withCrashPoint = (fault: ScheduledFault, point: Partial<PlannedCrashPoint>): ScheduledFault =>
   withParams(fault, { point: point as FaultParams['point'] });

@@ -10,7 +10,7 @@
 import type { Json } from '../history/operation.ts';
 import type { FaultRecord } from '../history/trial-records.ts';
 import { allLinks, CLEAR_LINK, type DistinctChange, type Moment, type NodeId, type NodeState } from '../world/world.ts';
-import { crashPointOf } from './crash-point.ts';
+import { crashesFirstStart, crashPointOf } from './crash-point.ts';
 import type { ActiveFault, Fault, NemesisContext } from './fault.ts';
 import { createClockRateReset } from './faults/clock.ts';
 import { blocksLinks, stopsNodes } from './lookup.ts';
@@ -167,6 +167,7 @@ export function startNemesis(
   const beginFault = (planned: ScheduledFault, index: number, firstTriedAt = world.clock.now()): void => {
     const definition = faults.get(planned.kind);
     if (onStopped !== null || isFrozen || definition === undefined) return;
+    if (crashesFirstStart(planned, world)) return void finishEntry(index);
     if (planned.until !== undefined) {
       const lingers = planned.lingerNs !== undefined;
       holdingIndex = index;

@@ -70,6 +70,7 @@ export const faultFactsSchema = someOf({
     when: z.string(),
     site: z.string(),
     count: z.number(),
+    firstStart: z.boolean(),
     file: z.string(),
     peer: z.string(),
     unwritten: names,

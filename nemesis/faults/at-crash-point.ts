@@ -50,6 +50,11 @@ export const crashPointSchema = z
      * step is due first, it strikes then.
      */
     early: z.literal(true).optional(),
+    /**
+     * Before any client connects, the node gets an empty directory and starts anew. The point counts from then, until
+     * the node has been ready for a second.
+     */
+    firstStart: z.literal(true).optional(),
     /** If the node has not come to the point by then, the fault strikes anyway. */
     limitNs: z
       .number()
@@ -70,6 +75,10 @@ export const crashPointSchema = z
   .refine(
     ({ sites = [] }) => new Set(sites.map(isClosingSite)).size < 2,
     'either all or none of its sites must be "while closing"',
+  )
+  .refine(
+    ({ firstStart, choose = 'new' }) => !firstStart || choose === 'new',
+    'in a first start, "choose" must be "new"',
   )
   .refine((point) => point.call === 'send' || !(point.to ?? point.while), 'only a send has "to" and "while"');
 
@@ -94,7 +103,9 @@ export function phaseOfPoint({ choose, during, sites: [site = ''] = [] }: Planne
 
 /** Whether another fault leads the node to the point, and not a client or a timer. */
 export const followsFault = (point: PlannedCrashPoint): boolean =>
-  point.early === true || phaseOfPoint(point) !== 'service' || (point.during ?? 'service') !== 'service';
+  (point.early ?? point.firstStart) === true ||
+  phaseOfPoint(point) !== 'service' ||
+  (point.during ?? 'service') !== 'service';
 
 /** The states in which a crash with this point can hit a node. */
 export const listCrashableStates = (point: PlannedCrashPoint | undefined): NodeState[] =>
@@ -124,7 +135,7 @@ export function waitForCrashPoint(
     ...planned,
     call,
     when,
-    inRecovery: phaseOfPoint(planned) === 'recovery',
+    inRecovery: planned.firstStart ?? phaseOfPoint(planned) === 'recovery',
     whileClosing: phaseOfPoint(planned) === 'closing',
     atNewSites: planned.choose === 'new',
   } as const;

@@ -1,6 +1,6 @@
 /**
  * Takes a started system through the phases of a trial:
- * 1. start: all clients connect.
+ * 1. start: all clients connect. Any crashes of the node's first start come before that (first-start.ts).
  * 2. preflight: without faults, all that the system promises must work. Then any bulk keys are loaded (../shapes/).
  * 3. main phase: the workload runs while the nemesis injects faults.
  * 4. recovery: after healing, the system must serve again.
@@ -38,6 +38,7 @@ import { Deadlines } from './deadlines.ts';
 import { FinalFaults } from './final-faults.ts';
 import { type FinalReads, foundEverything, runFinalReads } from './final-reads.ts';
 import { runFinalWatches } from './final-watches.ts';
+import { crashFirstStarts } from './first-start.ts';
 import { MainPhase } from './main-phase.ts';
 import { buildMismatch } from './mismatch.ts';
 import { type Outage, OutageClock } from './outages/outage-clock.ts';
@@ -264,6 +265,8 @@ export class Driver {
     const { spec, system, clients } = this.#trial;
     const { clock } = system.world;
     const result = this.#result;
+    const outage = yield* crashFirstStarts(this.#trial);
+    if (outage !== null) return this.#recordOutage(outage);
     if (spec.clientsAfterMs === null && !spec.idle) {
       // In most systems a node that refuses clients may just be a follower, so the preflight decides.
       result.neverServed = !(yield* connectClients(this.#trial)) && system.connectingProvesService;

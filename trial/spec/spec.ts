@@ -6,7 +6,7 @@
 import { randomInt } from 'node:crypto';
 import { z } from 'zod';
 import { upgradeSpec } from '../../history/upgrade/spec.ts';
-import { addCrashPoints } from '../../nemesis/crash-point.ts';
+import { addCrashPoints, crashPointOf } from '../../nemesis/crash-point.ts';
 import { isWithinDrift, limitToDrift } from '../../nemesis/faults/clock.ts';
 import { faultTraits, shiftsClocks } from '../../nemesis/lookup.ts';
 import { isRoundStep, qualifiedFaultName, type ScheduledFault } from '../../nemesis/scheduling/schedule.ts';
@@ -260,6 +260,11 @@ function requireValidSchedule(spec: CompleteSpec, system: TrialSystem): void {
     // `asked` holds the fault's parameters.
     const { error } = fault.paramsSchema.safeParse(planned.asked);
     if (error !== undefined) throw invalid(describeIssues(error, `schedule.${index}.asked`));
+    if (crashPointOf(planned)?.firstStart && !(system.setsItselfUp && nodesOf(spec).length === 1))
+      throw invalid(
+        `schedule.${index} crashes a first start, which needs a single node that sets itself up: ` +
+          'a system without "prepare", "setup", "starts", roles or a client program',
+      );
     if (driftPpm !== undefined && shiftsClocks(planned) && !isWithinDrift(planned, driftPpm))
       throw invalid(
         `schedule.${index} is a clock that jumps, or drifts by more than the ` +

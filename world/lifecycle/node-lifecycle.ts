@@ -74,6 +74,8 @@ export class ProgramNodeLifecycle<I extends Incarnation> {
   starts = 0;
   /** Whether the latest start was the first one, or the first after a wipe. */
   firstStart = true;
+  /** Whether the next start is one. */
+  isDiskEmpty = true;
   /** Why the node last exited or did not start. */
   lastFailure: Reason | null = null;
   /** The trial is over, so the node stays down and has no further events. */
@@ -84,7 +86,6 @@ export class ProgramNodeLifecycle<I extends Incarnation> {
   #state: NodeState = 'killed';
   /** Set while the node waits to be started again. */
   #cancelRestart: (() => void) | undefined;
-  #isDiskEmpty = true;
   #hasServed = false;
   #mayExit = false;
   /** Its data is from before a removal from the cluster. */
@@ -109,7 +110,7 @@ export class ProgramNodeLifecycle<I extends Incarnation> {
   /** What outlasts a crash, for an image of simulated servers. */
   save(): SavedLifecycle {
     const { starts, firstStart } = this;
-    return { isUp: !this.isDown, starts, firstStart, isDiskEmpty: this.#isDiskEmpty, hasServed: this.#hasServed };
+    return { isUp: !this.isDown, starts, firstStart, isDiskEmpty: this.isDiskEmpty, hasServed: this.#hasServed };
   }
 
   /** If the node was up, `incarnation` stands for that run. */
@@ -118,7 +119,7 @@ export class ProgramNodeLifecycle<I extends Incarnation> {
     this.starts = starts;
     this.firstStart = firstStart;
     this.#state = isUp ? 'running' : 'killed';
-    this.#isDiskEmpty = isDiskEmpty;
+    this.isDiskEmpty = isDiskEmpty;
     this.#hasServed = hasServed;
   }
 
@@ -145,8 +146,8 @@ export class ProgramNodeLifecycle<I extends Incarnation> {
       this.#cancelPendingRestart();
       this.current = incarnation;
       this.starts++;
-      this.firstStart = this.#isDiskEmpty;
-      this.#isDiskEmpty = false;
+      this.firstStart = this.isDiskEmpty;
+      this.isDiskEmpty = false;
       this.#setState('starting');
     }
     return this.current === incarnation;
@@ -222,7 +223,7 @@ export class ProgramNodeLifecycle<I extends Incarnation> {
     if (!this.isDown) return { wiped: false, note: `is ${this.state}` };
     const evidence = remove();
     this.#damage = 'wiped';
-    this.#isDiskEmpty = true;
+    this.isDiskEmpty = true;
     this.#wasRemoved = false;
     return evidence;
   }

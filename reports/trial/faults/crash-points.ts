@@ -64,7 +64,7 @@ export function describeCrashMoment(period: FaultPeriod, data: TrialData, prefer
 }
 
 function describeSystemCall(
-  { when = 'after', call = '', site = '', file = fileOfSite(site), peer }: ReachedCrashPoint,
+  { when = 'after', call = '', site = '', file = fileOfSite(site), peer, firstStart }: ReachedCrashPoint,
   subject: string,
 ): string {
   const verb = FILE_VERBS.get(call);
@@ -72,7 +72,7 @@ function describeSystemCall(
     verb === undefined
       ? `sent data${peer === undefined ? '' : ` to ${peer === 'clients' ? 'a client' : formatNodeName(peer)}`}`
       : `${verb} ${file === undefined ? 'its files' : formatPath(file)}`;
-  return `just ${when} ${subject} ${action}${PHASE_CLAUSES[phaseOfSite(site)]}`;
+  return `just ${when} ${subject} ${action}${firstStart ? ' during its first start' : PHASE_CLAUSES[phaseOfSite(site)]}`;
 }
 
 /** A node always has some file to write or sync, so this names only one that lost the missing value. */

@@ -70,7 +70,8 @@ export class NodeCrashPoint {
     if (rival !== null) return void clock.after(0, () => done(null));
     const cancelTimer = clock.after(limitNs, () => this.#giveUp(armed));
     const files = { unwritten: new Set<string>(), unsynced: new Set<string>() };
-    const sites = point.atNewSites ? this.calls.listSites() : (point.sites ?? []).map(withoutPhase);
+    const oldSites = point.firstStart ? [] : this.calls.listSites();
+    const sites = point.atNewSites ? oldSites : (point.sites ?? []).map(withoutPhase);
     const armed: ArmedCrashPoint = {
       point,
       atNs: clock.now(),
@@ -101,7 +102,7 @@ export class NodeCrashPoint {
 
   noteStart(start: StartConditions): void {
     this.calls.noteStart(this.#plan.clock.now(), start);
-    if (start.isFirstStart) return;
+    if (start.isFirstStart && !this.#forNextStart?.point.firstStart) return;
     this.#setArmed(this.#forNextStart);
     this.#forNextStart = null;
   }
@@ -131,13 +132,14 @@ export class NodeCrashPoint {
     if (armed === null) throw new Error('a node halted without a crash point');
     if (report !== 'halted') return void armed[report].add(String(data));
     const { clock, nodes } = this.#plan;
-    const { sites, atNewSites } = armed.point;
+    const { sites, atNewSites, firstStart } = armed.point;
     const lastName = withoutPhase(this.#lastSite);
     const site = atNewSites ? this.#lastSite : sites?.find((name) => withoutPhase(name) === lastName);
     const isSend = site === undefined ? armed.point.call === 'send' : isSendSite(site);
     const location: CrashLocation = {
       ...(site !== undefined && { site }),
       ...(atNewSites && { count: armed.callsBySite.get(lastName) ?? 1 }),
+      ...(firstStart && { firstStart }),
       ...(isSend ? { peer: nodes[peerNumber - 1] ?? 'clients' } : { file: String(data) || '.' }),
       unwritten: [...armed.unwritten],
       unsynced: [...new Set([...armed.unwritten, ...armed.unsynced])],

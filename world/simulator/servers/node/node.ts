@@ -116,6 +116,16 @@ export class ServerNode {
     );
   }
 
+  /** Repeats the node's first start. Unlike a wipe, that is no excuse for a failure. */
+  startAnew(): void {
+    this.kill();
+    this.machine.disk.wipe();
+    // Here the writes of a start do show that a power cut had an effect.
+    this.machine.disk.noteServing();
+    this.lifecycle.isDiskEmpty = true;
+    this.start(() => {});
+  }
+
   kill(): Evidence {
     const incarnation = this.lifecycle.beginKill();
     const before = this.lifecycle.state;

@@ -28,7 +28,7 @@ export class SiteCalls {
   readonly #names = new Set<string>();
   #startedAt = 0;
   #recoveredAt = 0;
-  /** No store promises to survive a crash while it first sets up its folder, so those calls are no sites. */
+  /** The calls of a first start do not recur, so no fault may wait for them unless it repeats that start. */
   #isFirstStart = true;
   /** Until such a check has passed, an answer may only say that the node is not ready. */
   #awaitsReadyCheck = false;
