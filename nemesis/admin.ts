@@ -63,9 +63,12 @@ export function askNode(
   timeoutNs: number,
   done: (answer: AdminResult, leader: NodeId | null) => void,
 ): void {
-  context.operator.ask(node, request, timeoutNs, ({ accepted, message, leader }) =>
-    done({ accepted, node, message }, leader),
-  );
+  // What goes wrong in a handover or a change of members mostly needs a write in flight.
+  const relax = request.order === 'compact' ? undefined : context.hurryClients?.(timeoutNs);
+  context.operator.ask(node, request, timeoutNs, ({ accepted, message, leader }) => {
+    relax?.();
+    done({ accepted, node, message }, leader);
+  });
 }
 
 /**

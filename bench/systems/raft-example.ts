@@ -7,7 +7,8 @@
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
-import { buildScenarioSpec } from '../../series/hunt/scenario-spec.ts';
+import { createHostedHunt } from '../../series/hunt/planning/hosted.ts';
+import { buildSeedSpec } from '../../series/hunt/seed-spec.ts';
 import { MISTAKES, writeEdited } from '../../test/systems/define/raft/mistakes.ts';
 import { simulateTrial } from '../../trial/simulate.ts';
 import { BUILT_IN_DEFINITIONS } from '../../trial/spec/definitions.ts';
@@ -22,7 +23,7 @@ async function huntForViolation(system: string): Promise<string> {
   const definitions = await withFile(BUILT_IN_DEFINITIONS, 'system', system);
   const began = cpuSeconds();
   for (let seed = Number(firstSeed); cpuSeconds() - began < BUDGET_SECONDS; seed++) {
-    const spec = buildScenarioSpec(seed, { target: { system, definitions }, bugs: [], timeMs: 5000 });
+    const spec = buildSeedSpec(seed, createHostedHunt({ system, definitions }, []));
     const [anomaly] = (await simulateTrial(spec, { details: false })).verdict.anomalies;
     if (anomaly !== undefined)
       return `seed ${seed}, ${(cpuSeconds() - began).toFixed(1)} s, ${anomaly.facts.invariant ?? anomaly.violation}: ${anomaly.argument[0]?.text}`;

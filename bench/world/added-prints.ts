@@ -9,7 +9,7 @@
  */
 
 import { isDeepStrictEqual, parseArgs } from 'node:util';
-import { buildSeedSpec } from '../../series/hunt/hunt.ts';
+import { buildSeedSpec } from '../../series/hunt/seed-spec.ts';
 import { planHuntParts } from '../../series/hunt/worlds.ts';
 import { withRunner } from '../../series/runner.ts';
 import { Tally } from '../../series/tally.ts';

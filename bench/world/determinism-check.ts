@@ -5,7 +5,7 @@
 
 import { spawn } from 'node:child_process';
 import { availableParallelism } from 'node:os';
-import { buildSeedSpec } from '../../series/hunt/hunt.ts';
+import { buildSeedSpec } from '../../series/hunt/seed-spec.ts';
 import type { HuntTarget } from '../../series/hunt/target.ts';
 import { planHuntParts } from '../../series/hunt/worlds.ts';
 import { withRunner } from '../../series/runner.ts';

@@ -4,7 +4,7 @@ import type { ResultsDatabase } from '../../history/store/results-database.ts';
 import { describeTrialVerdict } from '../../reports/trial/sentence/verdict.ts';
 import { describeStoredResult } from '../../series/describe-failure.ts';
 import { createCommandSource } from '../../series/failure/source.ts';
-import { slowPlanOf } from '../../series/hunt/hunt.ts';
+import { isSlow } from '../../series/hunt/hunt.ts';
 import type { HuntParts } from '../../series/hunt/worlds.ts';
 import { huntPartOf } from '../../series/hunt/worlds.ts';
 import type { Find } from '../../series/investigation/find.ts';
@@ -126,6 +126,6 @@ export class CommandFinds {
   }
 
   #isSlow(run: TrialSummary): boolean {
-    return slowPlanOf(huntPartOf(this.#options.parts, run)) !== null;
+    return isSlow(huntPartOf(this.#options.parts, run));
   }
 }

@@ -14,18 +14,19 @@ import { NO_SHAPES_ADVICE } from '../../reports/trial/sentence/shapes.ts';
 import { escapeToOneLine } from '../../runtime/escape-invisible.ts';
 import { pluralize, truncate } from '../../runtime/text.ts';
 import { describeFailure } from '../../series/describe-failure.ts';
+import { formatSeedRerun } from '../../series/hunt/commands.ts';
 import { metUnstatedLimit } from '../../series/hunt/first-shapes.ts';
 import { listHuntGaps } from '../../series/hunt/gaps.ts';
-import { formatSeedRerun, type Hunt, listPlannedWorkloads, slowPlanOf } from '../../series/hunt/hunt.ts';
+import { type Hunt, isSlow } from '../../series/hunt/hunt.ts';
 import type { HuntTally } from '../../series/hunt/hunt-tally.ts';
-import { computeStandardCoverage } from '../../series/hunt/processes/standard/progress.ts';
+import { computeStandardCoverage } from '../../series/hunt/search/standard-coverage.ts';
 import type { HuntLimits } from '../../series/hunt/seeds.ts';
 import {
   computeSiteCoverage,
   describeAgeing,
   describeSiteCoverage,
   listSites,
-} from '../../series/hunt/servers/site-coverage.ts';
+} from '../../series/hunt/site-coverage.ts';
 import { findOmissions } from '../../series/hunt/untested.ts';
 import {
   describeNotSimulated,
@@ -114,13 +115,12 @@ const EXAMPLES_SHOWN_MAX = 5;
 /** Describes the plan of a hunt. Nodes that Ordeal hosts in its own process need no plan. */
 export function describeHuntPlan({ main, onProcesses }: HuntParts): string {
   if (main.kind === 'hosted') return '';
-  const { sizes, faults } = main.plan;
+  const { sizes, faults, electionMs } = main.plan;
   const where =
     main.kind === 'processes' ? 'on processes' : `in the simulator${onProcesses ? ', then on processes' : ''}`;
-  const electionMs = main.kind === 'programs' ? main.plan.electionMs : null;
-  const electionNote = electionMs === null ? '' : `; a Raft that campaigns after ${electionMs} ms`;
+  const electionNote = electionMs === undefined ? '' : `; a Raft that campaigns after ${electionMs} ms`;
   const nodes = `${sizes.length > 2 ? `${sizes[0]} to ${sizes.at(-1)}` : sizes.join(' or ')} node${sizes.join() === '1' ? '' : 's'}`;
-  const plan = `${nodes}; ${listPlannedWorkloads(main).join(', ')}; ${faults.join(', ') || 'no faults'}${electionNote}`;
+  const plan = `${nodes}; ${main.plan.workloads.join(', ')}; ${faults.join(', ') || 'no faults'}${electionNote}`;
   return `hunting ${where}: ${escapeToOneLine(plan)}\n`;
 }
 
@@ -335,13 +335,13 @@ function listBrokenOrUnknown({ brokenOrUnknown, kept: [stored] }: HuntResult, fl
 
 /** The command that reruns a failing seed whose trial was not stored. */
 function formatSeedCommand(
-  { seed }: Pick<TrialSummary, 'seed'>,
+  trial: Pick<TrialSummary, 'seed' | 'scenario'>,
   hunt: Hunt,
   tally: HuntTally,
   { config, store }: HuntFlags,
 ): string {
   const extraArgs = config ? ['--config', config] : [];
-  return formatSeedRerun(hunt, tally, seed, ...extraArgs, ...buildStoreArgs(store));
+  return formatSeedRerun(hunt, tally, trial, ...extraArgs, ...buildStoreArgs(store));
 }
 
 function formatReproCommand(trial: string, { store }: HuntFlags): string {
@@ -412,10 +412,9 @@ export function buildHuntJson(result: HuntResult, flags: HuntFlags): object {
   // Marks count the rare states that trials reached. For processes and servers, they count the workloads and faults of
   // the trials that passed.
   const reached = [...tally.tested, ['machine overloaded', tally.overloaded] as const].filter(([, seeds]) => seeds > 0);
-  const marks =
-    slowPlanOf(lastPart) === null
-      ? [...tally.marks]
-      : reached.map(([name, seeds]) => [name, { times: seeds, seeds }] as const);
+  const marks = !isSlow(lastPart)
+    ? [...tally.marks]
+    : reached.map(([name, seeds]) => [name, { times: seeds, seeds }] as const);
   return {
     outcome,
     valid: validityOf(outcome),
@@ -424,7 +423,7 @@ export function buildHuntJson(result: HuntResult, flags: HuntFlags): object {
     world: main.world,
     ...(result.unsimulated !== undefined && { unsimulated: result.unsimulated }),
     seedsOnProcesses: tally.onProcesses,
-    plan: slowPlanOf(lastPart),
+    plan: isSlow(lastPart) ? lastPart.plan : null,
     from: flags.seed,
     seeds: tally.seeds,
     continue: result.next,

@@ -36,8 +36,6 @@ const COUNT_MAX = 6;
 const NEW_CALLS_MAX = 16;
 /** How many sites that only earlier trials have reached a fault also waits for. */
 const UNSEEN_SITES_MAX = 4;
-/** Just before a sync, the most data is unsynced, and each power cut keeps other sectors of it. */
-const CUTS_BEFORE_SYNC_PER_ROUND = 8;
 const TELLING_WEIGHT = 4;
 /** For nodes that have written no file. */
 const AFTER_SEND = { call: 'send', when: 'after', limitNs: 100 * MS } as const;
@@ -164,8 +162,15 @@ export class CrashSiteChooser {
     const { order: nodes = [] } = paramsOf(planned);
     const phase = phaseOfPoint(point);
     const isInPhase = (site: string): boolean => phaseOfSite(site) === phase;
-    const [best] = [...this.#seen]
-      .filter(([site, seen]) => isInPhase(site) && nodes.some((node) => seen.nodes.has(node)))
+    const reached = [...this.#seen].filter(
+      ([site, seen]) => isInPhase(site) && nodes.some((node) => seen.nodes.has(node)),
+    );
+    // Just before a sync the most is unsynced, so a torn power cut there can leave what an earlier one could.
+    const isBeforeSync = kind === 'power' && point.when !== 'after' && reached.some(([site]) => isSyncSite(site));
+    const side = isBeforeSync ? 'before' : point.when;
+    const isWanted = (site: string): boolean => !isBeforeSync || isSyncSite(site);
+    const [best] = reached
+      .filter(([site]) => isWanted(site))
       .flatMap(([site, seen], position) => {
         const weight = (isTelling(site, kind) ? TELLING_WEIGHT : 1) * seen.calls ** (choose === 'rare' ? -2 : 2);
         const drawnRank = this.#draw(index, DRAW_KEY.site, position) / weight;
@@ -173,14 +178,16 @@ export class CrashSiteChooser {
         const isDoubtful = this.#hasJustMissed && seen.calls === 1 && !(site in this.#earlierCounts);
         // A closing node reaches the sites of its service only if a request happens to be under way.
         const penalty = Number(phase === 'closing' && this.#seen.has(withoutPhase(site)));
-        return (point.when ? [point.when] : listSides(site)).map((when) => {
-          const rounds = penalty + countRounds(site, `${kind} ${when}`, counts[site]);
+        return (side ? [side] : listSides(site)).map((when) => {
+          const rounds = penalty + countRounds(`${kind} ${when}`, counts[site]);
           return { site, seen, when, ranks: [Number(isDoubtful), rounds, countCrashes(counts[site]), drawnRank] };
         });
       })
       .sort((a, b) => a.ranks.map((rank, at) => rank - (b.ranks[at] ?? 0)).find(Boolean) ?? 0);
     if (best === undefined) return phase === 'service' ? AFTER_SEND : point;
-    const unseen = listUncrashedSites(counts).filter((site) => isInPhase(site) && !this.#seen.has(site));
+    const unseen = listUncrashedSites(counts).filter(
+      (site) => isInPhase(site) && isWanted(site) && !this.#seen.has(site),
+    );
     return {
       sites: [best.site, ...shuffle(this.#drawOrder, index, unseen).slice(0, UNSEEN_SITES_MAX)],
       when: best.when,
@@ -205,7 +212,7 @@ const listSides = (site: string): ('before' | 'after')[] =>
  * Sites take turns, and each gets each variant of crash in a round. A wait in vain costs a site a round, so that those
  * which seldom recur do not take over.
  */
-function countRounds(site: string, variant: keyof SiteCounts, counts: SiteCounts = {}): number {
-  const crashesPerRound = variant === 'power before' && callOfSite(site) === 'sync' ? CUTS_BEFORE_SYNC_PER_ROUND : 1;
-  return (counts[variant] ?? 0) / crashesPerRound + (counts.missed ?? 0);
-}
+const countRounds = (variant: keyof SiteCounts, counts: SiteCounts = {}): number =>
+  (counts[variant] ?? 0) + (counts.missed ?? 0);
+
+const isSyncSite = (site: string): boolean => callOfSite(site) === 'sync';

@@ -27,6 +27,9 @@ export type CrashCounts = z.output<typeof crashCountsSchema>;
 export const countCrashes = (counts: SiteCounts = {}): number =>
   CRASH_VARIANTS.reduce((sum, variant) => sum + (counts[variant] ?? 0), 0);
 
+/** The crashes at a site, and the waits for it that were in vain. */
+export const countTries = (counts: SiteCounts = {}): number => countCrashes(counts) + (counts.missed ?? 0);
+
 export const listUncrashedSites = (counts: CrashCounts): string[] =>
   Object.keys(counts)
     .filter((site) => countCrashes(counts[site]) === 0)

@@ -5,7 +5,7 @@
  *     <!-- settings of System: name summary -->   generated, with defaults; without names, all fields
  *     <!-- fields of Node -->                     generated, without defaults
  *     <!-- by hand: Verdict -->                   left alone; a test compares its fields with the subject's
- *     <!-- scenarios of servers -->               generated from that kind of hunt's table
+ *     <!-- scenarios -->                          generated from the table of a hunt's scenarios
  */
 
 import { fileURLToPath } from 'node:url';
@@ -27,7 +27,7 @@ export const SCHEMAS: ReadonlyMap<string, readonly DocumentedField[]> = new Map(
 ]);
 
 const GENERATED_TABLE = /^(<!-- (settings|fields) of ([\w.]+)(?:: (.*))? -->\n)\n?(?:\|.*\n)*\n?/gm;
-const SCENARIO_TABLE = /^(<!-- scenarios of (\w+) -->\n)\n?(?:\|.*\n)*\n?/gm;
+const SCENARIO_TABLE = /^(<!-- scenarios -->\n)\n?(?:\|.*\n)*\n?/gm;
 
 /** The page with its generated tables up to date. */
 export function refreshTables(page: string, declarations: Declarations): string {
@@ -47,7 +47,7 @@ export function refreshTables(page: string, declarations: Declarations): string 
       // Without the empty line, Markdown would take the next paragraph for a row.
       return `${comment}\n${formatFieldTable(fields, kind === 'settings')}\n`;
     })
-    .replace(SCENARIO_TABLE, (_, comment: string, kind: string) => `${comment}\n${formatScenarioTable(kind)}\n`)
+    .replace(SCENARIO_TABLE, (_, comment: string) => `${comment}\n${formatScenarioTable()}\n`)
     .replace(/\n+$/, '\n');
 }
 

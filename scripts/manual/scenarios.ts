@@ -1,11 +1,16 @@
-/** Formats the scenarios of one kind of hunt as a Markdown table, for the manual (pages.ts). */
+/** Formats the scenarios as a Markdown table, for the manual (pages.ts). */
 
-import { CATALOGUE } from '../../series/hunt/catalogue.ts';
+import { listScenariosOf, SCENARIOS } from '../../series/hunt/scenarios/table.ts';
 import { code } from './field.ts';
 
-export function formatScenarioTable(kind: string): string {
-  const [, scenarios] = Object.entries(CATALOGUE).find(([name]) => name === kind) ?? [];
-  if (scenarios === undefined) throw new Error(`there is no kind of hunt "${kind}"`);
-  const rows = scenarios.map(({ name, happens, finds }) => `| ${code(name)} | ${happens} | ${finds} |\n`);
-  return `| scenario | what happens | what it finds |\n|---|---|---|\n${rows.join('')}`;
+const KINDS = ['servers', 'processes', 'programs', 'hosted'] as const;
+
+export function formatScenarioTable(): string {
+  const rows = SCENARIOS.map((scenario) => {
+    const { name, aliases = [], happens, finds } = scenario;
+    const names = code(name) + (aliases.length > 0 ? ` (also ${aliases.map(code).join(', ')})` : '');
+    const kinds = KINDS.filter((kind) => listScenariosOf(kind).includes(scenario));
+    return `| ${names} | ${kinds.join(', ')} | ${happens} | ${finds} |\n`;
+  });
+  return `| scenario | for | what happens | what it finds |\n|---|---|---|---|\n${rows.join('')}`;
 }

@@ -4,11 +4,13 @@
  * It serves `ordeal hunt`, nightly runs, canaries and queue workers.
  */
 
-import { CATALOGUE } from './catalogue.ts';
 import { chooseFirstProcessSeed, planSimulatorShare } from './handover.ts';
-import { buildSeedSpec, type Hunt, listPlannedFaults } from './hunt.ts';
+import type { Hunt } from './hunt.ts';
 import { findNextSeed } from './next-seed.ts';
+import { findScenario } from './scenarios/table.ts';
+import { LONG_HUNT_MS } from './search/servers.ts';
 import type { SeedExecutor } from './seed-executor.ts';
+import { buildSeedSpec } from './seed-spec.ts';
 import { type HuntLimits, runSeeds } from './seeds.ts';
 import type { HuntParts } from './worlds.ts';
 
@@ -34,8 +36,8 @@ const SEEDS_AFTER_FIND_MAX = 10;
 export async function runHunt({ main, onProcesses }: HuntParts, options: HuntOptions): Promise<void> {
   const { from, seedsMax, tally, signal, keepGoing, endsAt = () => true } = options;
   const isFaultFree = main.scenario !== undefined && buildSeedSpec(from, main).schedule.length === 0;
-  tally.needsFault = listPlannedFaults(main).length > 0 && !isFaultFree;
-  tally.aims = CATALOGUE[main.kind].find(({ name }) => name === main.scenario)?.aims ?? [];
+  tally.needsFault = main.plan.faults.length > 0 && !isFaultFree;
+  tally.aims = findScenario(main.scenario)?.aims?.filter(({ onlyIn = main.kind }) => onlyIn === main.kind) ?? [];
   if (tally.gaveUp) return;
   if (!keepGoing && [...tally.finds.keys()].some(endsAt)) {
     await runPart(main, { from, seedsMax: Math.min(seedsMax ?? Infinity, SEEDS_AFTER_FIND_MAX) }, 1, options);
@@ -72,8 +74,9 @@ async function runPart(hunt: Hunt, share: SeedShare, timeShare: number, options:
     timeShare * Math.max(totalBudgetMs - tally.effort.wallMs, Math.min(totalBudgetMs, BUDGET_LEFT_MIN_MS));
   const executor = await options.createExecutor(hunt, share);
   const findsBefore = tally.finds.size;
-  if (budgetMs > 0)
-    await runSeeds(hunt, executor, { ...options, ...share, budgetMs, onProgress: () => options.onProgress?.(hunt) });
+  const isLong = totalBudgetMs >= LONG_HUNT_MS && Number.isFinite(totalBudgetMs);
+  const onProgress = () => options.onProgress?.(hunt);
+  if (budgetMs > 0) await runSeeds(hunt, executor, { ...options, ...share, budgetMs, isLong, onProgress });
   await executor.release?.();
   return keepGoing ? followUp?.wantsMore !== false : tally.finds.size === findsBefore;
 }

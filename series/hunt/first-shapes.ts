@@ -10,10 +10,9 @@ import { isFileName } from '../../trial/spec/file-name.ts';
 import { parseSpec } from '../../trial/spec/spec.ts';
 import type { Runner } from '../runner.ts';
 import type { TrialSummary } from '../summary.ts';
+import { ALL_SHAPES, listShapedWorkloads } from './draw/shapes.ts';
 import type { Hunt } from './hunt.ts';
-import type { HuntPlanOptions } from './processes/plan.ts';
-import type { PlannedHunt } from './scenarios/generator.ts';
-import { ALL_SHAPES, listShapedWorkloads } from './scenarios/shapes.ts';
+import type { HuntPlanOptions } from './planning/plan.ts';
 
 /** A shorter hunt may never come to such a seed. */
 const SEEDS_MIN = 10;
@@ -21,12 +20,13 @@ const SEEDS_MIN = 10;
 const RERUN_MS = 1000;
 
 export async function tryShapesFirst(
-  { target, plan, world }: Hunt & PlannedHunt,
+  hunt: Hunt,
   runner: Runner,
   options: HuntPlanOptions & { readonly seedsMax?: number | undefined; readonly scenario?: string | undefined },
 ): Promise<void> {
   const { tally, signal, seedsMax = Infinity, scenario, onPlanning } = options;
-  const workloads = listShapedWorkloads('lengths', target, plan);
+  const { target, plan, world } = hunt;
+  const workloads = listShapedWorkloads('lengths', hunt);
   if (!isFileName(target.system ?? '') || seedsMax < SEEDS_MIN || scenario !== undefined) return;
   const { sizes, startMs, recoveryMs } = plan;
   const add = (trial: TrialSummary): void => (trial.outcome === 'broken' ? tally.giveUpAfter(trial) : tally.add(trial));

@@ -6,14 +6,14 @@ import { joinWithAnd, pluralize } from '../../runtime/text.ts';
 import { fitShapes, limitsOf } from '../../trial/shapes/limits.ts';
 import { takesBulkKeys } from '../../trial/shapes/shapes.ts';
 import { selfTestOf } from '../../trial/spec/choices.ts';
-import { namedSystem } from '../../trial/spec/definitions.ts';
 import { listUnavailableFaults } from '../../trial/spec/possible-faults.ts';
 import { WORKLOADS } from '../../workload/registry.ts';
-import { buildSeedSpec, type Hunt, listPlannedFaults, listPlannedWorkloads, slowPlanOf } from './hunt.ts';
+import { ALL_SHAPES, listShapedWorkloads } from './draw/shapes.ts';
+import { type Hunt, isSlow } from './hunt.ts';
 import type { HuntTally } from './hunt-tally.ts';
-import { computeStandardCoverage } from './processes/standard/progress.ts';
-import { ALL_SHAPES, listShapedWorkloads } from './scenarios/shapes.ts';
-import { computeSiteCoverage } from './servers/site-coverage.ts';
+import { computeStandardCoverage } from './search/standard-coverage.ts';
+import { buildSeedSpec } from './seed-spec.ts';
+import { computeSiteCoverage } from './site-coverage.ts';
 import { findOmissions } from './untested.ts';
 import type { HuntParts } from './worlds.ts';
 
@@ -37,7 +37,7 @@ export function listHuntGaps(
 ): Gap[] {
   const { main, onProcesses = main, unsimulated = tally.simulatorRefusal } = parts;
   const { untested, untestedMethods, leftOut } = findOmissions(main, tally);
-  const isWorkload = (name: string): boolean => listPlannedWorkloads(main).includes(name);
+  const isWorkload = (name: string): boolean => main.plan.workloads.includes(name);
   const workloads = Object.keys(leftOut).filter((name) => WORKLOADS.has(name));
   const choosesFaults = main.target.faults === undefined;
   const unreached = listUnreachedStates(main, tally).length;
@@ -46,7 +46,7 @@ export function listHuntGaps(
   const planned = [
     ...ofTrials,
     tally.peersConnected === false && expecting('links', ['a connection']),
-    choosesFaults && listPlannedFaults(main).length === 0 && createGap('no-fault'),
+    choosesFaults && main.plan.faults.length === 0 && createGap('no-fault'),
     expecting('effects', tally.idleFaults),
     expecting(
       'faults',
@@ -55,7 +55,7 @@ export function listHuntGaps(
     expecting('workloads', [...drawable.filter(isWorkload), ...workloads]),
     expecting('methods', untestedMethods),
     expecting('scenarios', listUntestedScenarios(parts, tally)),
-    main.scenario === undefined && expecting('shapes', listPossibleShapes(parts, tally)),
+    main.scenario === undefined && expecting('shapes', listPossibleShapes(parts)),
     choosesFaults && expecting('platform-faults', listUnavailableFaults(buildSeedSpec(0, main))),
     computeSiteCoverage(main, tally)?.onlyAppends === true && createGap('no-checkpoint'),
     tally.clientsKeepState && createGap('clients-keep-state'),
@@ -78,7 +78,7 @@ export function listHuntGaps(
     shapes: tally.triedShapes,
   });
   const { budgetMs = null } = computeStandardCoverage(main, tally) ?? {};
-  const time = slowPlanOf(onProcesses)?.timeMs ? [limitNames.time] : [];
+  const time = isSlow(onProcesses) && onProcesses.plan.timeMs ? [limitNames.time] : [];
   const limits = [limitNames.seeds ?? [], time].flat();
   const dropLimits = limits.length === 0 ? '' : `, and drop ${joinWithAnd(limits)}`;
   const remedies: { readonly [code: string]: string | false } = {
@@ -94,12 +94,10 @@ export function listHuntGaps(
 /** The scenario "power cut" stands for the fault "power". */
 const scenarioOf = (fault: string): string => faultTraits(fault).words?.noun ?? '';
 
-/** Only hunts on processes and of simulated servers draw shapes. Maelstrom's protocol has none. */
-function listPossibleShapes({ main, onProcesses = main }: HuntParts, tally: HuntTally): string[] {
-  const plan = slowPlanOf(main) ?? (tally.onProcesses > 0 ? slowPlanOf(onProcesses) : null);
-  const { target } = main;
-  if (plan === null || namedSystem(target).runsPrograms) return [];
-  const workloads = listShapedWorkloads('lengths', target, { ...plan, timeMs: null });
+/** Only hunts on processes and of simulated servers draw shapes. */
+function listPossibleShapes({ main }: HuntParts): string[] {
+  const { target, plan } = main;
+  const workloads = isSlow(main) ? listShapedWorkloads('lengths', { target, plan: { ...plan, timeMs: null } }) : [];
   const { keyPrefixBytes, valueBytes } =
     workloads.length > 0 ? fitShapes(ALL_SHAPES, limitsOf(buildSeedSpec(0, main))) : {};
   return [

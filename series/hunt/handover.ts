@@ -8,11 +8,13 @@ import { abortAfter } from '../../runtime/abort-after.ts';
 import { SEED_MAX } from '../../runtime/draw.ts';
 import { isCounted, SIMULATOR_REFUSALS } from '../purposes.ts';
 import type { TrialSummary } from '../summary.ts';
-import { estimateBranchMs } from './aged/jobs.ts';
+import { estimateBranchMs } from './aged/search.ts';
 import { GRACE_MS, withCutoff } from './budget.ts';
-import { type Hunt, listPlannedFaults, slowPlanOf } from './hunt.ts';
-import { buildStandardTrial, STANDARD_SEED_PERIOD } from './processes/standard/seeds.ts';
+import { type Hunt, isSlow } from './hunt.ts';
+import { fullSpeed } from './scenarios/full-speed.ts';
+import { chooseTurn, rotationLengthOf } from './scenarios/table.ts';
 import type { SeedExecutor } from './seed-executor.ts';
+import { buildSeedSpec } from './seed-spec.ts';
 import type { HuntLimits } from './seeds.ts';
 
 const PROCESS_SHARE = 0.2;
@@ -38,10 +40,9 @@ export function planSimulatorShare(
   limits: Omit<HuntLimits, 'onProgress'>,
 ): SimulatorShare {
   const { from, seedsMax: seeds, budgetMs, tally } = limits;
-  const isSlow = slowPlanOf(simulated) !== null;
-  const seedShare = isSlow ? PROCESS_SHARE : PROCESS_SHARE_OF_QUICK_SEEDS;
+  const seedShare = isSlow(simulated) ? PROCESS_SHARE : PROCESS_SHARE_OF_QUICK_SEEDS;
   const seedsMax = seeds === null ? null : Math.max(1, seeds - Math.ceil(seeds * seedShare));
-  if (!isSlow) return { seedsMax, timeShare: 1 - PROCESS_SHARE, limit: (executor) => executor };
+  if (!isSlow(simulated)) return { seedsMax, timeShare: 1 - PROCESS_SHARE, limit: (executor) => executor };
 
   const planningMs = tally.effort.wallMs;
   const leftMs = Math.max(1, (budgetMs ?? Infinity) - planningMs);
@@ -49,14 +50,12 @@ export function planSimulatorShare(
   const fullSpeedMs = (findFullSpeedSpec(onProcesses, from)?.timeMs ?? 0) + Math.max(OVERHEAD_MIN_MS, planningMs / 2);
   const needsProcesses = (): boolean =>
     tally.outcome === 'vacuous' &&
-    (tally.missing > 0 ||
-      tally.lacksFault ||
-      tally.untested.some((name) => listPlannedFaults(onProcesses).includes(name)));
+    (tally.missing > 0 || tally.lacksFault || tally.untested.some((name) => onProcesses.plan.faults.includes(name)));
   const hungAfterMs = Math.max(HUNG_AFTER_MIN_MS, leftMs / 2);
   const handover = new AbortController();
   // Processes cannot stand in for a fault that only the simulator has.
-  const isRequired = listPlannedFaults(simulated).some(
-    (name) => tally.requested.includes(name) && !listPlannedFaults(onProcesses).includes(name),
+  const isRequired = simulated.plan.faults.some(
+    (name) => tally.requested.includes(name) && !onProcesses.plan.faults.includes(name),
   );
   if (Number.isFinite(leftMs) && !isRequired) {
     const reservedMs = Math.min(leftMs / 2, Math.max(fullSpeedMs, (leftMs * PROCESS_SHARE) / 2));
@@ -102,16 +101,13 @@ function isRefused(trial: TrialSummary): boolean {
 
 /** The first seed on processes. If they get only a few, this skips ahead until one of them runs at full speed. */
 export function chooseFirstProcessSeed(onProcesses: Hunt, next: number, seeds: number | null): number {
-  const fullSpeed = findFullSpeedSpec(onProcesses, next)?.seed ?? next;
-  return Math.max(next, fullSpeed + 1 - (seeds ?? Infinity));
+  const fullSpeedSeed = findFullSpeedSpec(onProcesses, next)?.seed ?? next;
+  return Math.max(next, fullSpeedSeed + 1 - (seeds ?? Infinity));
 }
 
 /** Undefined if `--time` is too short for that scenario. */
 function findFullSpeedSpec(hunt: Hunt, from: number) {
-  if (hunt.kind !== 'processes') return undefined;
-  for (let seed = from; seed < from + STANDARD_SEED_PERIOD && seed <= SEED_MAX; seed++) {
-    const trial = buildStandardTrial(seed, hunt);
-    if (trial?.names.includes('full speed')) return trial.spec;
-  }
+  for (let seed = from; seed < from + rotationLengthOf(hunt) && seed <= SEED_MAX; seed++)
+    if (chooseTurn(seed, hunt).scenario === fullSpeed) return buildSeedSpec(seed, hunt);
   return undefined;
 }

@@ -14,7 +14,7 @@ import type { TrialSummary } from '../summary.ts';
 import { increment, Tally } from '../tally.ts';
 import type { AgeingCoverage } from './aged/exploration.ts';
 import type { Aim } from './scenarios/aims.ts';
-import type { SeedBatch } from './seed-executor.ts';
+import type { SeedBatch } from './seed-spec.ts';
 
 const SENTENCE_CHARS_MAX = 300;
 const UNSERVED_REASONS = [
@@ -46,8 +46,8 @@ export class HuntTally extends Tally {
   firstProcessSeed = Infinity;
   /** Why the simulator could not run a seed, and so left the rest of the hunt to processes. */
   simulatorRefusal: string | undefined;
-  /** On processes: the outcomes of each standard scenario's trials. */
-  readonly standardOutcomes = new Map<string, readonly TrialOutcome[]>();
+  /** On processes: the outcomes of each scenario's trials. */
+  readonly processOutcomes = new Map<string, TrialOutcome[]>();
   /** On processes: the time before the first seed. */
   planningMs: number | undefined;
   /** On processes: what a trial needs to start, recover and be judged. */

@@ -11,18 +11,9 @@ import { isSimulated } from '../../world/name.ts';
 import type { Runner } from '../runner.ts';
 import type { JobExecutor } from '../series.ts';
 import { mayComeFromClients, retryWithSurvivingClients } from './aged/client-state.ts';
-import type { AgedStep } from './aged/steps.ts';
-import { buildSeedSpec, type Hunt } from './hunt.ts';
-import type { Learned } from './servers/learned.ts';
-
-export interface SeedBatch {
-  readonly from: number;
-  readonly count: number;
-  /** Set for simulated servers, whose trials depend on it. */
-  readonly learned?: Learned | undefined;
-  /** Makes the job a further trial of the seed's aged store (aged/jobs.ts). */
-  readonly branch?: readonly AgedStep[] | undefined;
-}
+import type { Hunt } from './hunt.ts';
+import type { SeedBatch } from './seed-spec.ts';
+import { buildSeedSpec } from './seed-spec.ts';
 
 export interface SeedExecutor extends JobExecutor<SeedBatch> {
   readonly seedsPerJob: number;

@@ -1,26 +1,29 @@
 /**
- * Runs a range of a hunt's seeds as one series, until a trial shows a violation or a limit is reached. Hosted nodes and
- * programs take them in numerical order. Simulated servers and real processes each have a seed-order.ts, which puts the
- * most useful seeds first. driver.ts calls this for each world of a hunt.
+ * The loop of a hunt: runs the jobs that a search (search/) chooses as one series, until a trial shows a violation or a
+ * limit is reached. driver.ts calls this for each world of a hunt.
  */
 
 import { because } from '../../history/reasons/reason.ts';
 import { SEED_MAX } from '../../runtime/draw.ts';
 import { isSimulated } from '../../world/name.ts';
 import { isCounted } from '../purposes.ts';
+import type { FollowUp } from '../series.ts';
 import { type JobExecutor, runSeries, type SeriesOptions } from '../series.ts';
 import { summarizeWithoutVerdict, type TrialSummary } from '../summary.ts';
-import { AgedJobs, estimateBranchMs } from './aged/jobs.ts';
+import { AgedSearch, estimateBranchMs } from './aged/search.ts';
 import { GRACE_MS, withCutoff } from './budget.ts';
 import { metUnstatedLimit } from './first-shapes.ts';
-import { buildSeedSpec, type Hunt } from './hunt.ts';
+import type { Hunt } from './hunt.ts';
 import type { HuntTally } from './hunt-tally.ts';
-import { SeedOrder } from './processes/seed-order.ts';
-import { computePlannedMs } from './processes/trial-length.ts';
-import type { SeedBatch, SeedExecutor } from './seed-executor.ts';
-import { NOTHING_LEARNED } from './servers/learned.ts';
-import { withLearning } from './servers/learning.ts';
-import { orderServerSeeds } from './servers/seed-order.ts';
+import { aged } from './scenarios/aged.ts';
+import { ProcessSearch } from './search/processes.ts';
+import type { Search } from './search/search.ts';
+import { searchInOrder } from './search/search.ts';
+import { ServerSearch } from './search/servers.ts';
+import { computePlannedMs } from './search/trial-length.ts';
+import type { SeedExecutor } from './seed-executor.ts';
+import type { SeedBatch } from './seed-spec.ts';
+import { buildSeedSpec } from './seed-spec.ts';
 
 export interface HuntLimits
   extends Pick<SeriesOptions, 'signal' | 'budgetMs' | 'onProgress' | 'onTrial' | 'isHopeless' | 'followUp'> {
@@ -30,6 +33,8 @@ export interface HuntLimits
   /** Which violations end the hunt. Default: all. */
   readonly endsAt?: ((find: TrialSummary) => boolean) | undefined;
   readonly keepGoing?: boolean;
+  /** Whether the budget of the whole hunt is enough to age a store. */
+  readonly isLong?: boolean;
   /** Whether the follow-up may wait for an aged store. A night's ids need the proved cause of each find. */
   readonly findsCanWait?: boolean;
   /** Stops the trials that still run well after the budget. Unlike `signal`, it is no interruption. */
@@ -40,70 +45,78 @@ export interface HuntLimits
 }
 
 export async function runSeeds(hunt: Hunt, seedExecutor: SeedExecutor, limits: HuntLimits): Promise<HuntTally> {
-  const { from, seedsMax, keepGoing = false, endsAt = () => true, tally, job, followUp, findsCanWait, cutoff } = limits;
-  const end = Math.min(from + (seedsMax ?? Infinity), SEED_MAX + 1);
-  const { jobs, executor } = !isSimulated(hunt)
-    ? prioritizeSeeds(hunt, seedExecutor, end, limits)
-    : { jobs: generateSimulatedJobs(hunt, from, end, seedExecutor.seedsPerJob), executor: seedExecutor };
+  const { keepGoing = false, endsAt = () => true, tally, followUp, findsCanWait, cutoff } = limits;
+  const search = createSearch(hunt, seedExecutor, limits);
   const isFirstPart = tally.trials === 0;
-  const learning = hunt.kind === 'servers' ? withLearning(hunt, executor, job?.learned ?? NOTHING_LEARNED) : executor;
-  const limited = cutoff === undefined ? learning : applyCutoff(cutoff, hunt, learning, limits);
+  const executor = cutoff === undefined ? seedExecutor : applyCutoff(cutoff, hunt, seedExecutor, limits);
   const firstSeeds: number[] = [];
-  const run: SeedExecutor['run'] = async (seeds, signals) => {
-    const seedCount = seeds.branch ? 0 : seeds.count;
+  const run: SeedExecutor['run'] = async (job, signals) => {
+    const seedCount = job.branch ? 0 : job.count;
     for (let offset = 0; offset < seedCount && firstSeeds.length < BROKEN_SEEDS_MAX[hunt.kind]; offset++)
-      firstSeeds.push(seeds.from + offset);
-    if (hunt.kind === 'servers' && seedCount > 0) tally.serverSeeds.push(seeds.from);
+      firstSeeds.push(job.from + offset);
     let startedAt = performance.now();
     const onTaken = (): void => {
       startedAt = performance.now();
       signals.onTaken?.();
     };
-    const trials = await limited.run(seeds, { ...signals, onTaken });
+    const trials = await executor.run(job, { ...signals, onTaken });
+    const ms = performance.now() - startedAt;
     for (const { scenario } of trials.filter(isCounted))
-      if (scenario !== undefined) tally.addToScenario(scenario, { ms: (performance.now() - startedAt) / seeds.count });
-    return trials;
+      if (scenario !== undefined) tally.addToScenario(scenario, { ms: ms / job.count });
+    return search.learn?.(job, trials, ms) ?? trials;
   };
-  const trackingExecutor = { capacity: () => limited.capacity(), run };
-  // Each thread has its next job waiting.
-  const threads = Math.max(1, limited.capacity() / 2);
-  const aged = hunt.kind === 'servers' && !job ? new AgedJobs(hunt, jobs, { ...limits, threads }) : undefined;
-  await runSeries(job?.branch ? [job] : (aged ?? jobs), aged?.wrap(trackingExecutor) ?? trackingExecutor, {
-    isHopeless: () =>
-      (isFirstPart && areFirstSeedsBroken(hunt, firstSeeds, tally)) ||
-      (!keepGoing && metUnstatedLimit(tally.brokenOrUnknown)),
-    ...limits,
-    followUp: aged && followUp && findsCanWait ? aged.postpone(followUp) : followUp,
-    // An experiment on the last simulated find must not take the processes' share.
-    jobsMin: isSimulated(hunt) ? 0 : 1,
-    // A failure on processes may not recur, so there is no point in waiting for a lower seed.
-    // Nor should one slow batch on a queue hold up the count of a hunt that keeps going.
-    inOrder: isSimulated(hunt) && (!keepGoing || seedExecutor.seedsPerJob === 1),
-    endsAt: (trial) => trial.outcome === 'violation' && !keepGoing && endsAt(trial),
-  });
+  // A series asks again whenever a job has ended, even after `done`.
+  const jobs: IterableIterator<SeedBatch> = {
+    [Symbol.iterator]: () => jobs,
+    next() {
+      const value = search.next();
+      return value === null ? { done: true, value } : { done: false, value };
+    },
+  };
+  await runSeries(
+    jobs,
+    { capacity: () => executor.capacity(), run },
+    {
+      isHopeless: () =>
+        (isFirstPart && areFirstSeedsBroken(hunt, firstSeeds, tally)) ||
+        (!keepGoing && metUnstatedLimit(tally.brokenOrUnknown)),
+      ...limits,
+      followUp: followUp && findsCanWait ? postponeWhileUrgent(followUp, search) : followUp,
+      // An experiment on the last simulated find must not take the processes' share.
+      jobsMin: isSimulated(hunt) ? 0 : 1,
+      // A failure on processes may not recur, so there is no point in waiting for a lower seed.
+      // Nor should one slow batch on a queue hold up the count of a hunt that keeps going.
+      inOrder: isSimulated(hunt) && (!keepGoing || seedExecutor.seedsPerJob === 1),
+      endsAt: (trial) => trial.outcome === 'violation' && !keepGoing && endsAt(trial),
+    },
+  );
   return tally;
 }
 
-function* generateSimulatedJobs(hunt: Hunt, from: number, end: number, size: number): Generator<SeedBatch> {
-  if (hunt.kind === 'servers') for (const seed of orderServerSeeds(hunt, from, end)) yield { from: seed, count: 1 };
-  else for (let seed = from; seed < end; seed += size) yield { from: seed, count: Math.min(size, end - seed) };
+function createSearch(hunt: Hunt, { seedsPerJob, startMs = 0 }: SeedExecutor, limits: HuntLimits): Search {
+  const { from, seedsMax, tally, job, isLong } = limits;
+  const budgetMs = limits.budgetMs ?? Infinity;
+  const range = { from, end: Math.min(from + (seedsMax ?? Infinity), SEED_MAX + 1) };
+  if (hunt.kind === 'processes') return new ProcessSearch(hunt, { ...range, tally, budgetMs, startMs });
+  if (hunt.kind !== 'servers') return searchInOrder(range, seedsPerJob);
+  if (job !== undefined) {
+    const jobs = [job];
+    return { next: () => jobs.pop() ?? null };
+  }
+  if (hunt.scenario === aged.name) return new AgedSearch(hunt, { ...range, tally, budgetMs });
+  const ages = isLong && hunt.scenario === undefined && aged.suits?.(hunt);
+  return new ServerSearch(hunt, { ...range, tally, ageingBudgetMs: ages ? budgetMs : null });
 }
 
-/** Yields seeds in the order that `SeedOrder` chooses, and wraps the executor to report each result back to it. */
-function prioritizeSeeds(hunt: Hunt, seedExecutor: SeedExecutor, end: number, limits: HuntLimits) {
-  const { from, tally, budgetMs } = limits;
-  const range = { from, end, endsAt: performance.now() + (budgetMs ?? Infinity), startMs: seedExecutor.startMs ?? 0 };
-  const order = new SeedOrder(hunt, tally, range);
-  function* jobs(): Generator<SeedBatch> {
-    for (let seed = order.next(); seed !== null; seed = order.next()) yield { from: seed, count: 1 };
-  }
-  const run: SeedExecutor['run'] = async (seeds, signals) => {
-    const trials = await seedExecutor.run(seeds, signals);
-    order.recordEnd(seeds.from, trials.findLast(isCounted)?.outcome);
-    return trials;
-  };
-  return { jobs: jobs(), executor: { capacity: () => seedExecutor.capacity(), run } };
-}
+const postponeWhileUrgent = (followUp: FollowUp, search: Search): FollowUp => ({
+  get backlog() {
+    return followUp.backlog;
+  },
+  get wantsMore() {
+    return followUp.wantsMore;
+  },
+  catchUp: async () => (search.isUrgent ? undefined : followUp.catchUp()),
+});
 
 /**
  * Wraps the executor to abort its jobs at the cutoff. One that may be hanging, although others have ended, is unknown.

@@ -1,3 +1,5 @@
+import type { SpecNames } from '../../trial/spec/definitions.ts';
+import { namedSystem } from '../../trial/spec/definitions.ts';
 import type { SpecInput } from '../../trial/spec/schema.ts';
 import type { Tested } from '../../trial/spec/tested.ts';
 
@@ -7,3 +9,9 @@ import type { Tested } from '../../trial/spec/tested.ts';
  */
 export type HuntTarget = Omit<Tested, 'bugs'> &
   Pick<SpecInput, 'deletes' | 'largeValues' | 'nodes' | 'faults' | 'check' | 'date'>;
+
+/** An option may change what a system can do, as `urls` does. */
+export const withParsedOptions = <T extends SpecNames>(target: T) => ({
+  ...target,
+  options: namedSystem(target).options.safeParse(target.options ?? {}).data,
+});

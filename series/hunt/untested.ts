@@ -11,8 +11,9 @@ import { explainExcludedFaults, listPossibleFaults } from '../../trial/spec/poss
 import type { CompleteSpec } from '../../trial/spec/schema.ts';
 import { listRoleFaultNames } from '../../trial/spec/system-faults.ts';
 import type { WorldMark } from '../../world/simulator/marks.ts';
-import { buildSeedSpec, type Hunt, listPlannedFaults, listPlannedWorkloads, slowPlanOf } from './hunt.ts';
+import { type Hunt, isSlow } from './hunt.ts';
 import type { HuntTally } from './hunt-tally.ts';
+import { buildSeedSpec } from './seed-spec.ts';
 import { findSupportedWorkloads, isOtherLock, isWeakerVariant } from './workloads.ts';
 
 /** Why a fault is left out if the user chose others. */
@@ -35,7 +36,7 @@ export function findOmissions(hunt: Hunt, tally: HuntTally): Omissions {
   const reasons = [
     ...findExcludedWorkloads(hunt, findSupportedWorkloads(spec, offered)),
     ...findExcludedFaults(hunt, { ...spec, nodes }),
-    ...Object.entries(hunt.kind === 'hosted' ? {} : hunt.plan.leftOut),
+    ...Object.entries(hunt.plan.leftOut),
   ];
   // The simulator also cuts the power without the nemesis, in some of its spontaneous crashes.
   const hasCutPower = tally.marks.has('crash-cut-power' satisfies WorldMark);
@@ -50,22 +51,22 @@ export function findOmissions(hunt: Hunt, tally: HuntTally): Omissions {
 type LeftOutEntry = readonly [name: string, why: string];
 
 function findExcludedWorkloads(hunt: Hunt, fitting: readonly string[]): LeftOutEntry[] {
-  const planned = listPlannedWorkloads(hunt);
+  const planned = hunt.plan.workloads;
   return fitting
     .filter((name) => !planned.includes(name) && !isWeakerVariant(name, fitting) && !isOtherLock(name, planned))
     .map((name) => [name, 'the client has the methods; hunt each with --workload']);
 }
 
 function findExcludedFaults(hunt: Hunt, spec: CompleteSpec): LeftOutEntry[] {
-  const planned = listPlannedFaults(hunt);
+  const planned = hunt.plan.faults;
   const unchosen = listPossibleFaults(spec).filter((name) => !planned.includes(name));
   if (hunt.target.faults !== undefined) return unchosen.map((name) => [name, UNNAMED_FAULT]);
   return hunt.kind === 'hosted' ? [...explainExcludedFaults(spec)] : [];
 }
 
 function findUntested(hunt: Hunt, tally: HuntTally): string[] {
-  const faults = withRoles(listPlannedFaults(hunt), namedSystem(hunt.target));
-  const planned = [...listPlannedWorkloads(hunt), ...faults, ...tally.ineffectiveFaults];
+  const faults = withRoles(hunt.plan.faults, namedSystem(hunt.target));
+  const planned = [...hunt.plan.workloads, ...faults, ...tally.ineffectiveFaults];
   return [...new Set([...tally.untested, ...planned])].filter((name) => !tally.tested.has(name));
 }
 
@@ -83,7 +84,7 @@ export function describeLeftOut(leftOut: Omissions['leftOut']): string[] {
 
 /** The end of the progress line of a hunt with few seeds. */
 export function describeUntested(hunt: Hunt, tally: HuntTally): string {
-  if (slowPlanOf(hunt) === null) return '';
+  if (!isSlow(hunt)) return '';
   const inFailures = new Set([...tally.finds.keys()].flatMap(({ tested }) => tested));
   const untested = findUntested(hunt, tally).filter((name) => !inFailures.has(name));
   return untested.length === 0 ? '' : `; ${untested.length} untested: ${escapeToOneLine(untested.join(', '))}`;

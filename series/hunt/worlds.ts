@@ -10,23 +10,29 @@
  */
 
 import { because, reasonFor } from '../../history/reasons/reason.ts';
-import { InputError } from '../../trial/input-error.ts';
+import { describeUnknownName, InputError } from '../../trial/input-error.ts';
 import { chooseDate } from '../../trial/spec/date.ts';
 import { namedSystem, type SpecNames, systemOf } from '../../trial/spec/definitions.ts';
 import { listPossibleFaults } from '../../trial/spec/possible-faults.ts';
 import { parseSpec } from '../../trial/spec/spec.ts';
+import { worldKindOf } from '../../trial/spec/world-kind.ts';
 import type { WorldName } from '../../world/name.ts';
+import { WORLD_NAMES } from '../../world/name.ts';
 import { ensureTracerBuilt } from '../../world/simulator/programs/build.ts';
 import type { Runner } from '../runner.ts';
 import { GRACE_MS } from './budget.ts';
-import { CATALOGUE, hasScenario, listScenarioNames, requireKnownScenario, simulatedKindOf } from './catalogue.ts';
 import { tryShapesFirst } from './first-shapes.ts';
-import { createHostedHunt, type Hunt } from './hunt.ts';
-import { chooseDefaultWorld, type HuntPlanOptions, planHunt } from './processes/plan.ts';
-import { planProgramHunt } from './programs/plan.ts';
-import { defaultProgramTimeMs } from './programs/seed-spec.ts';
-import { planServerHunt, type ServerPlanOptions } from './servers/plan.ts';
+import type { Hunt } from './hunt.ts';
+import { createHostedHunt } from './planning/hosted.ts';
+import type { HuntPlanOptions } from './planning/plan.ts';
+import { chooseDefaultWorld, planHunt } from './planning/plan.ts';
+import { planProgramHunt } from './planning/programs.ts';
+import type { ServerPlanOptions } from './planning/servers.ts';
+import { planServerHunt } from './planning/servers.ts';
+import type { Scenario } from './scenarios/scenario.ts';
+import { findScenario, listScenariosOf, listSuitableScenarios, SCENARIOS } from './scenarios/table.ts';
 import type { HuntTarget } from './target.ts';
+import { withParsedOptions } from './target.ts';
 
 export interface HuntPartsOptions extends HuntPlanOptions {
   /** The value of `--world`, if the user gave one. */
@@ -52,8 +58,6 @@ export class NotRepeatable extends Error {
   override readonly name = 'NotRepeatable';
 }
 
-/** The default virtual length of a trial of hosted nodes. */
-export const HOSTED_TRIAL_MS = 5000;
 const CALIBRATION_MIN_MS = GRACE_MS - 1000;
 /** If the hunt can fall back to processes, calibration must leave them most of the budget. */
 const CALIBRATION_SHARE = 0.4;
@@ -70,49 +74,44 @@ export function hasBothWorlds(target: SpecNames): boolean {
   return (runsPrograms || runsServers) && worlds.simulator !== undefined;
 }
 
-/** An option may change what a system can do, as `urls` does. */
-const withParsedOptions = <T extends SpecNames>(target: T) => ({
-  ...target,
-  options: namedSystem(target).options.safeParse(target.options ?? {}).data,
-});
-
 /** May run a few trials. Throws InputError. */
 export async function planHuntParts(target: HuntTarget, runner: Runner, options: HuntPartsOptions): Promise<HuntParts> {
-  const { scenario } = options;
-  if (scenario === undefined) return planWorlds(target, runner, options);
-  const world = options.world ?? chooseWorldOfScenario(target, scenario);
-  const kinds = { simulator: simulatedKindOf(target), processes: 'processes' } as const;
-  const otherWorld = options.world === 'simulator' ? 'processes' : 'simulator';
-  if (
-    options.world !== undefined &&
-    !hasScenario(kinds[options.world], scenario) &&
-    hasScenario(kinds[otherWorld], scenario)
-  )
-    throw new InputError(`--scenario: "${scenario}" needs --world ${otherWorld}`);
-  requireKnownScenario(scenario, world === undefined ? Object.values(kinds) : [kinds[world]]);
+  if (options.scenario === undefined) return planWorlds(target, runner, options);
+  const scenario = requireScenario(options.scenario);
+  const { name, needs } = scenario;
+  const world = chooseWorldOfScenario(target, scenario, options.world);
   const { main, onProcesses, unsimulated } = await planWorlds(target, runner, { ...options, world });
   const planned = [main, ...(onProcesses ? [onProcesses] : [])];
-  const [first, second] = planned.filter((part) => listScenarioNames(part).includes(scenario));
+  const [first, second] = planned.filter((part) => listSuitableScenarios(part).includes(scenario));
   if (first === undefined) {
-    const names = [...new Set(planned.flatMap(listScenarioNames))].join(', ');
-    const { needs } = CATALOGUE[main.kind].find(({ name }) => name === scenario) ?? {};
+    const names = [...new Set(planned.flatMap(listSuitableScenarios))].map((suitable) => suitable.name).join(', ');
     const problem = `does not suit this system, its size or these flags${needs ? ` (it needs ${needs})` : ''}`;
-    throw new InputError(`--scenario: "${scenario}" ${problem}; these do: ${names}`);
+    throw new InputError(`--scenario: "${name}" ${problem}; these do: ${names}`);
   }
   return {
-    main: { ...first, scenario },
-    ...(second && { onProcesses: { ...second, scenario } }),
+    main: { ...first, scenario: name },
+    ...(second && { onProcesses: { ...second, scenario: name } }),
     ...(unsimulated !== undefined && { unsimulated }),
   };
 }
 
-/** Undefined if the hunt may use both worlds, or no world has the scenario. */
-function chooseWorldOfScenario(target: HuntTarget, scenario: string): WorldName | undefined {
+function requireScenario(wanted: string): Scenario {
+  const scenario = findScenario(wanted);
+  const names = SCENARIOS.map(({ name }) => name);
+  if (scenario === undefined) throw new InputError(`--scenario: ${describeUnknownName('scenario', wanted, names)}`);
+  return scenario;
+}
+
+/** Undefined if the hunt may use both worlds, or neither has the scenario. Throws if only the other world has it. */
+function chooseWorldOfScenario(target: HuntTarget, scenario: Scenario, given?: WorldName): WorldName | undefined {
   const canSimulate = hasBothWorlds(target) || chooseDefaultWorld(target) === 'simulator';
-  if (!canSimulate) return 'processes';
-  const isSimulated = hasScenario(simulatedKindOf(target), scenario);
-  if (isSimulated === hasScenario('processes', scenario)) return undefined;
-  return isSimulated ? 'simulator' : 'processes';
+  const [only, other] = WORLD_NAMES.filter(
+    (world) =>
+      (canSimulate || world === 'processes') && listScenariosOf(worldKindOf({ ...target, world })).includes(scenario),
+  );
+  if (only === undefined || other !== undefined) return given;
+  if ((given ?? only) !== only) throw new InputError(`--scenario: "${scenario.name}" needs --world ${only}`);
+  return only;
 }
 
 async function planWorlds(target: HuntTarget, runner: Runner, options: HuntPartsOptions): Promise<HuntParts> {
@@ -132,7 +131,7 @@ async function planWorlds(target: HuntTarget, runner: Runner, options: HuntParts
   }
   if ((options.startMs ?? options.recoveryMs) !== undefined)
     throw new InputError('--start-time and --recovery-time need --world processes');
-  return { main: createHostedHunt(undated, bugs, timeMs ?? HOSTED_TRIAL_MS) };
+  return { main: createHostedHunt(undated, bugs, timeMs ?? undefined) };
 }
 
 async function planOnProcesses({ date: _, ...target }: HuntTarget, runner: Runner, options: HuntPartsOptions) {
@@ -157,7 +156,7 @@ async function planTraced(
     return { hunt: { kind: 'servers', ...shared, plan }, refusal };
   }
   const { plan, refusal } = await planProgramHunt(target, runner, options);
-  return { hunt: { kind: 'programs', ...shared, plan, timeMs: options.timeMs ?? defaultProgramTimeMs(plan) }, refusal };
+  return { hunt: { kind: 'programs', ...shared, plan }, refusal };
 }
 
 async function planBothWorlds(target: HuntTarget, runner: Runner, options: HuntPartsOptions): Promise<HuntParts> {

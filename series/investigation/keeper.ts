@@ -10,7 +10,7 @@ import { summarizeAnomaly } from '../../reports/trial/sentence/short-verdict.ts'
 import { loadTrialData } from '../../trial/trial-report.ts';
 import { isSimulated } from '../../world/name.ts';
 import { findUndecidedCrash } from '../failure/failure.ts';
-import { buildSeedSpec } from '../hunt/hunt.ts';
+import { buildSeedSpec } from '../hunt/seed-spec.ts';
 import type { HuntParts } from '../hunt/worlds.ts';
 import { huntPartOf, NotRepeatable } from '../hunt/worlds.ts';
 import type { CauseEvidence } from '../identity/cause.ts';

@@ -15,7 +15,7 @@ import type { CompleteSpec } from '../../trial/spec/schema.ts';
 import { hasServers, worldKindOf } from '../../trial/spec/world-kind.ts';
 import { isSimulated } from '../../world/name.ts';
 import { hashOf } from '../hash.ts';
-import { chooseDefaultWorld } from '../hunt/processes/plan.ts';
+import { chooseDefaultWorld } from '../hunt/planning/plan.ts';
 import { chooseCanaryWorkload } from './discover-workloads.ts';
 import { estimateTrialMs, longestRealMs, parseConfiguredSpec, sortMatrices } from './matrix.ts';
 import type { CanaryItem } from './plan-item.ts';

@@ -9,7 +9,7 @@ import { listExtraMatrices } from '../../trial/project/default-trials.ts';
 import { specFieldsOf, withoutUndefined } from '../../trial/project/project.ts';
 import { namedSystem } from '../../trial/spec/definitions.ts';
 import { isSimulated } from '../../world/name.ts';
-import { chooseDefaultWorld } from '../hunt/processes/plan.ts';
+import { chooseDefaultWorld } from '../hunt/planning/plan.ts';
 import { hasBothWorlds } from '../hunt/worlds.ts';
 import { sumEstimatesMs } from './budget.ts';
 import { resolveMainTarget } from './build-items.ts';

@@ -12,7 +12,7 @@ import { namedSystem } from '../../trial/spec/definitions.ts';
 import { isSimulated } from '../../world/name.ts';
 import { hashOf } from '../hash.ts';
 import type { Hunt } from '../hunt/hunt.ts';
-import { planHunt } from '../hunt/processes/plan.ts';
+import { planHunt } from '../hunt/planning/plan.ts';
 import type { Runner } from '../runner.ts';
 import { Tally } from '../tally.ts';
 

@@ -14,7 +14,7 @@ import { systemOf } from '../../trial/spec/definitions.ts';
 import { listFaultsOfAll } from '../../trial/spec/possible-faults.ts';
 import { hasServers } from '../../trial/spec/world-kind.ts';
 import { hashOf } from '../hash.ts';
-import { chooseDefaultWorld } from '../hunt/processes/plan.ts';
+import { chooseDefaultWorld } from '../hunt/planning/plan.ts';
 import { chooseHostedWorkloads } from '../hunt/workloads.ts';
 import { hasBothWorlds, SIMULATED_SERVERS_MIN } from '../hunt/worlds.ts';
 import { QUICK_HUNT_MS } from './budget.ts';

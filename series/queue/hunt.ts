@@ -27,10 +27,11 @@ import { oracleSchema } from '../../trial/verdict/oracle.ts';
 import { WORLD_NAMES } from '../../world/name.ts';
 import { STEPS_MAX, stepSchema } from '../hunt/aged/steps.ts';
 import { runHunt, type SeedShare } from '../hunt/driver.ts';
-import { type Hunt, scenariosSchema } from '../hunt/hunt.ts';
+import { type Hunt, isSlow, scenariosSchema } from '../hunt/hunt.ts';
 import { HuntTally } from '../hunt/hunt-tally.ts';
-import { createLocalExecutor, type SeedBatch, type SeedExecutor } from '../hunt/seed-executor.ts';
-import { learnedSchema } from '../hunt/servers/learned.ts';
+import { learnedSchema } from '../hunt/search/learned.ts';
+import { createLocalExecutor, type SeedExecutor } from '../hunt/seed-executor.ts';
+import type { SeedBatch } from '../hunt/seed-spec.ts';
 import { CAUSES } from '../identity/cause.ts';
 import { identitySchema } from '../identity/identity.ts';
 import { isCounted } from '../purposes.ts';
@@ -216,7 +217,7 @@ export function acceptHunt(
   const { scenarios, bugs } = work;
   const { world } = scenarios;
   const target = { ...work.hunted, definitions: project.definitions };
-  const planned = (scenarios.kind === 'processes' || scenarios.kind === 'servers') && {
+  const planned = isSlow(scenarios) && {
     faults: scenarios.plan.faults,
     workload: scenarios.plan.workloads[0],
   };

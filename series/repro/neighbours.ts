@@ -17,7 +17,7 @@ import type { CompleteSpec } from '../../trial/spec/schema.ts';
 import { selectTestedFields } from '../../trial/spec/tested.ts';
 import { worldKindOf } from '../../trial/spec/world-kind.ts';
 import { isSimulated } from '../../world/name.ts';
-import { buildCalibrationSpec, CALIBRATION_LENGTHS_MS } from '../hunt/programs/plan.ts';
+import { buildCalibrationSpec, CALIBRATION_LENGTHS_MS } from '../hunt/planning/programs.ts';
 import type { Runner } from '../runner.ts';
 import type { SeriesOptions } from '../series.ts';
 import { scaleAllTimes, stretchSchedule } from './scaled-spec.ts';

@@ -12,8 +12,8 @@ import {
 } from '../../cli/hunt/output.ts';
 import { openResultsDatabase } from '../../history/store/results-database.ts';
 import { readCorpus } from '../../series/corpus/corpus.ts';
-import { createHostedHunt } from '../../series/hunt/hunt.ts';
 import { HuntTally } from '../../series/hunt/hunt-tally.ts';
+import { createHostedHunt } from '../../series/hunt/planning/hosted.ts';
 import { sharedRunner } from '../series/shared-runner.ts';
 import { ordealInProcess } from './in-process.ts';
 

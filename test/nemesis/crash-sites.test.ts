@@ -39,17 +39,15 @@ function createTrial(seed: number, choose = 'frequent', crashCounts: CrashCounts
   return { chooser, crash, see: (site: string, gapNs = SECOND, node = 'n1') => report(node, site, gapNs) };
 }
 
-it.each([1, 2, 3, 4, 5])(
-  'each site gets one crash, and then each variant, before any is repeated (seed %i)',
-  (seed) => {
-    const { chooser, crash, see } = createTrial(seed);
-    for (const site of SITES) see(site);
-    const chosen = Array.from({ length: 16 }, () => crash()?.sites?.[0]);
-    expect(new Set(chosen.slice(0, SITES.length))).toEqual(new Set(SITES));
-    const eachOnce = Object.fromEntries(CRASH_VARIANTS.map((variant) => [variant, 1]));
-    expect(chooser.result.counts).toEqual(Object.fromEntries(SITES.map((site) => [site, eachOnce])));
-  },
-);
+it.each([1, 2, 3, 4, 5])('kills take each side of each site in turn, and power cuts only syncs (seed %i)', (seed) => {
+  const { chooser, crash, see } = createTrial(seed);
+  for (const site of SITES) see(site);
+  for (let crashes = 0; crashes < 16; crashes++) crash();
+  const cutsAt = (site: string) => site.startsWith('sync') && { 'power before': 8 };
+  expect(chooser.result.counts).toEqual(
+    Object.fromEntries(SITES.map((site) => [site, { 'kill before': 1, 'kill after': 1, ...cutsAt(site) }])),
+  );
+});
 
 it('a trial goes where earlier ones have not crashed, and waits as long as the site took to come', () => {
   const { crash, see } = createTrial(1, 'frequent', { 'write log': { 'kill after': 1 }, 'remove log': {} });

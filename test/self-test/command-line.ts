@@ -1,7 +1,5 @@
 /** Spells a case as a user would: the words of its command, its configuration and its spec. */
 
-import { STANDARD_SCENARIO_NAMES } from '../../series/hunt/processes/standard/scenarios.ts';
-import { STANDARD_SEED_PERIOD } from '../../series/hunt/processes/standard/seeds.ts';
 import { SIMULATED_SERVERS_MIN } from '../../series/hunt/worlds.ts';
 import {
   type Case,
@@ -169,10 +167,7 @@ function commandOf(attempt: Attempt): string[] {
       const isCheap = description === 'defineNode' && attempt.world !== 'processes';
       const seeds = trials * patience * (isCheap ? 4 : 1);
       const shrink = attempt.switches.includes('shrink') ? [] : ['--no-shrink'];
-      const classics = attempt.switches.includes('classics') && {
-        time: null,
-        seed: STANDARD_SEED_PERIOD * seed + 1 + (seed % STANDARD_SCENARIO_NAMES.length),
-      };
+      const classics = attempt.switches.includes('classics') && { time: null };
       // With more seeds, a hunt of servers would simulate them, and such a case means processes.
       const huntWorld = seeds < SIMULATED_SERVERS_MIN.seeds || isCheap ? world : world || usualWorld;
       return [

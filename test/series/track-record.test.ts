@@ -10,7 +10,7 @@ import { FINDINGS } from '../../bench/series/track-record/findings/rows.ts';
 import type { HuntOutput } from '../../bench/series/track-record/hunts.ts';
 import { ROWS, type TrackRecordRow } from '../../bench/series/track-record/rows.ts';
 import { formatTableRow } from '../../bench/series/track-record/table.ts';
-import { CLUSTER_ROTATION, plainRounds, SINGLE_NODE_ROTATION } from '../../series/hunt/servers/scenarios.ts';
+import { listScenariosOf } from '../../series/hunt/scenarios/table.ts';
 
 function hunt(outcome: string, seconds: number, ...shapes: string[]): HuntOutput {
   const finds = shapes.map((shape) => ({ seed: 1, summary: 'bad header', shape }));
@@ -53,11 +53,9 @@ it("a finding's hunt fails if it finds nothing, or only other bugs within its bu
   });
 });
 
-it("each finding's hunt names a scenario that a store of its size has", () => {
-  const unknown = FINDINGS.filter(({ store, hunt }) => {
-    const scenarios = store.isCluster ? [plainRounds, ...CLUSTER_ROTATION] : SINGLE_NODE_ROTATION;
-    return hunt !== undefined && !scenarios.some(({ name }) => name === hunt.scenario);
-  });
+it("each finding's hunt names a scenario of simulated servers", () => {
+  const names = listScenariosOf('servers').map(({ name }) => name);
+  const unknown = FINDINGS.filter(({ hunt }) => hunt !== undefined && !names.includes(hunt.scenario));
   expect(unknown.map(({ name }) => name)).toEqual([]);
 });
 

@@ -1,6 +1,8 @@
 import { expect, it } from 'vitest';
-import { buildSeedSpec, createHostedHunt, type Hunt } from '../../series/hunt/hunt.ts';
-import { NOTHING_LEARNED } from '../../series/hunt/servers/learned.ts';
+import type { Hunt } from '../../series/hunt/hunt.ts';
+import { createHostedHunt } from '../../series/hunt/planning/hosted.ts';
+import { NOTHING_LEARNED } from '../../series/hunt/search/learned.ts';
+import { buildSeedSpec } from '../../series/hunt/seed-spec.ts';
 import { acceptSpec } from '../../service/accept-spec.ts';
 import { encodePaddingSizes } from '../../trial/environment/spec-variables.ts';
 import { BUILT_IN_DEFINITIONS, withProgram } from '../../trial/spec/definitions.ts';
@@ -35,11 +37,11 @@ const HUNTS: Record<string, () => Hunt> = {
   'Maelstrom nodes': () => ({
     kind: 'programs',
     world: 'simulator',
-    timeMs: 14_000,
     target: { ...maelstrom, definitions },
     bugs: [],
     plan: {
-      workload: 'lin-kv',
+      workloads: ['lin-kv'],
+      timeMs: null,
       sizes: [3, 5],
       faults: ['partition', 'kill', 'pause', 'lossy'],
       electionMs: 1000,

@@ -1,7 +1,7 @@
 import { fileURLToPath } from 'node:url';
 import { expect, it } from 'vitest';
 import type { OperationDeclarations } from '../../history/declarations/declaration.ts';
-import { buildSeedSpec } from '../../series/hunt/hunt.ts';
+import { buildSeedSpec } from '../../series/hunt/seed-spec.ts';
 import { addFile, addWorkload, own, ownSpec } from '../own-definitions.ts';
 import { simulateAfterPreflight } from './with-preflight.ts';
 

@@ -2,9 +2,9 @@ import { execFileSync } from 'node:child_process';
 import { fileURLToPath } from 'node:url';
 import { describe, expect, it } from 'vitest';
 import { draws, shuffle } from '../../runtime/draw.ts';
-import { buildScenarioSpec } from '../../series/hunt/scenario-spec.ts';
 import { simulateTrial } from '../../trial/simulate.ts';
 import type { TraceEvent } from '../../world/simulator/trace.ts';
+import { buildScenarioSpec } from '../series/hunt/specs.ts';
 import { seriesLength } from '../series-length.ts';
 import { firstDifference } from '../world/simulator/first-difference.ts';
 

@@ -4,7 +4,7 @@ import { expect, it } from 'vitest';
 import type { Invocation, Json } from '../../history/operation.ts';
 import { MS } from '../../history/time-units.ts';
 import { describeShapes } from '../../reports/trial/sentence/shapes.ts';
-import { drawShapes } from '../../series/hunt/scenarios/shapes.ts';
+import { ALL_SHAPES } from '../../series/hunt/draw/shapes.ts';
 import { selectPreflightFields } from '../../series/profile/preflight.ts';
 import { searchSmallest } from '../../series/shrink/search.ts';
 import type { ClientAnswer, Connection } from '../../systems/running-system.ts';
@@ -22,9 +22,8 @@ await addFile('system', NUMERIC_CAS);
 const schedule = [{ kind: 'kill', at: 500 * MS, durationNs: 10 * MS, asked: { target: 'all', order: ['n1'] } }];
 const LOAD = { clients: 4, keys: 4, ratePerSecond: 50, timeMs: 1500, recoveryMs: 2000, deletes: true };
 const BASE = { seed: 1, world: 'simulator', system, schedule, simulation: null, ...LOAD } as const;
-const HUNTED = drawShapes('lengths', ownSpec(BASE), { faults: [] }, true).shapes;
 const buildSpec = (options: CompleteSpec['options'], bulkKeys = 128, fields = {}) =>
-  ownSpec({ ...BASE, options, shapes: { ...HUNTED, bulkKeys }, ...fields });
+  ownSpec({ ...BASE, options, shapes: { ...ALL_SHAPES, bulkKeys }, ...fields });
 const simulate = (...args: Parameters<typeof buildSpec>) => simulateAfterPreflight(buildSpec(...args));
 
 it('encoded keys keep their order, and decode to themselves', async () => {
@@ -132,7 +131,7 @@ it.each([
   [{ flaw: 'drops-rows', at: 200 }, { bulkKeys: 81 }],
 ])('shrinking keeps only the shapes that %j needs', async (options, shapes) => {
   const { best } = await searchSmallest(
-    { spec: buildSpec(options, 400, { shapes: { ...HUNTED, keyPrefixBytes: 62, bulkKeys: 400 } }) },
+    { spec: buildSpec(options, 400, { shapes: { ...ALL_SHAPES, keyPrefixBytes: 62, bulkKeys: 400 } }) },
     async (candidates, { name }) => {
       for (const spec of name.endsWith(' data') ? candidates : []) {
         const { verdict } = await simulateAfterPreflight(spec);

@@ -3,9 +3,9 @@
  * one (`trace SEED TIME`).
  */
 
-import { buildScenarioSpec } from '../../series/hunt/scenario-spec.ts';
 import { simulateTrial } from '../../trial/simulate.ts';
 import type { TraceEvent } from '../../world/simulator/trace.ts';
+import { buildScenarioSpec } from '../series/hunt/specs.ts';
 
 const [what, ...numbers] = process.argv.slice(2);
 const [first = 0, second = 0, third = 0] = numbers.map(Number);

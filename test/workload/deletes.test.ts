@@ -6,11 +6,11 @@ import type { KvCommand } from '../../cluster/kv/command.ts';
 import type { Json, Operation } from '../../history/operation.ts';
 import { because } from '../../history/reasons/reason.ts';
 import { below, draws } from '../../runtime/draw.ts';
-import { buildScenarioSpec } from '../../series/hunt/scenario-spec.ts';
 import { workloadOf } from '../../trial/spec/definitions.ts';
 import { formatRunCommand } from '../../trial/spec/fields.ts';
 import { parseSpec } from '../../trial/spec/spec.ts';
 import { classifyGaps } from '../../trial/verdict/gaps.ts';
+import { buildScenarioSpec } from '../series/hunt/specs.ts';
 import { seriesLength } from '../series-length.ts';
 import { generateHistory } from './generate-history.ts';
 

@@ -21,8 +21,8 @@ export class RushClock implements Clock {
   readonly #clock: Clock;
   readonly #speedInRush: number;
   readonly #timers = new Set<Timer>();
-  /** The indexes of the faults that are about to strike, each with the identity of its latest rush. */
-  readonly #imminentFaults = new Map<number, symbol>();
+  /** The causes of rushes, such as the index of a fault that is about to strike, each with its latest rush. */
+  readonly #causes = new Map<number | symbol, symbol>();
   /** The last change of speed: its time on the world's clock and on this one. */
   #lastSpeedChange = { worldNs: 0, ownNs: 0, speed: 1 };
 
@@ -47,18 +47,22 @@ export class RushClock implements Clock {
   }
 
   /** A second call for the same fault prolongs its rush. */
-  begin(faultIndex: number, rushNs: number): void {
+  begin(cause: number | symbol, rushNs: number): void {
     const rush = Symbol();
-    this.#imminentFaults.set(faultIndex, rush);
+    this.#causes.set(cause, rush);
     this.#changeSpeed(this.#speedInRush);
-    this.#clock.after(
-      rushNs + OVERTIME_NS,
-      () => this.#imminentFaults.get(faultIndex) === rush && this.end(faultIndex),
-    );
+    this.#clock.after(rushNs + OVERTIME_NS, () => this.#causes.get(cause) === rush && this.end(cause));
   }
 
-  end(faultIndex: number): void {
-    if (this.#imminentFaults.delete(faultIndex) && this.#imminentFaults.size === 0) this.#changeSpeed(1);
+  /** Begins a rush that lasts until the returned function is called. */
+  hurry(limitNs: number): () => void {
+    const cause = Symbol();
+    this.begin(cause, limitNs);
+    return () => this.end(cause);
+  }
+
+  end(cause: number | symbol): void {
+    if (this.#causes.delete(cause) && this.#causes.size === 0) this.#changeSpeed(1);
   }
 
   #changeSpeed(speed: number): void {

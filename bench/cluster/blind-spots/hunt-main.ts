@@ -5,7 +5,8 @@
 
 import { createHash } from 'node:crypto';
 import { hasReason } from '../../../history/reasons/reason.ts';
-import { buildScenarioSpec } from '../../../series/hunt/scenario-spec.ts';
+import { createHostedHunt } from '../../../series/hunt/planning/hosted.ts';
+import { buildSeedSpec } from '../../../series/hunt/seed-spec.ts';
 import { simulateTrial } from '../../../trial/simulate.ts';
 import { describeOracle, oracleOf } from '../../../trial/verdict/oracle.ts';
 import type { EditedHuntResult } from './edited-hunt.ts';
@@ -15,7 +16,7 @@ const TRIAL_MS = 5000;
 async function hunt(seeds: number): Promise<EditedHuntResult> {
   const traces = createHash('sha256');
   for (let seed = 1; seed <= seeds; seed++) {
-    const spec = buildScenarioSpec(seed, { bugs: [], timeMs: TRIAL_MS });
+    const spec = buildSeedSpec(seed, createHostedHunt({}, [], TRIAL_MS));
     const { verdict, traceHash } = await simulateTrial(spec, { details: false });
     const oracle = oracleOf(verdict);
     const detail = `seed ${seed}: ${oracle === null ? verdict.outcome : describeOracle(oracle)}`;

@@ -4,6 +4,7 @@
  */
 
 import { isClosingSite, isSendSite } from '../../../history/crash-sites.ts';
+import type { CrashCounts } from '../../../nemesis/crash-sites/counts.ts';
 import type { SeenChange } from '../../../nemesis/scheduling/moments.ts';
 import type { TrialSummary } from '../../summary.ts';
 import {
@@ -15,7 +16,7 @@ import {
   planStage,
   STAGE_WRITES,
 } from './plans.ts';
-import { type Candidate, type CrashWindow, nameChange, nameWindow, Ranking } from './ranking.ts';
+import { type Candidate, type CrashWindow, countCrash, nameChange, nameWindow, Ranking } from './ranking.ts';
 import { type AgedStep, countWrites, fitsTrial, listDownNodes, listStepTimes } from './steps.ts';
 
 /** A trial of an aged store. */
@@ -52,7 +53,7 @@ interface PlannedTrial extends AgedTrial {
 
 export class Exploration {
   readonly #budgetMs: number;
-  readonly #ranking = new Ranking();
+  readonly #ranking: Ranking;
   readonly #planned: PlannedTrial[] = [];
   #candidates: Candidate[] = [];
   /** Each window is a candidate once for each age of a store, and each window of the crash before it. */
@@ -66,7 +67,9 @@ export class Exploration {
   #branches = 0;
   #writes = 0;
 
-  constructor(budgetMs: number) {
+  /** `crashCounts` has the tries of the hunt's seeds so far. */
+  constructor(budgetMs: number, crashCounts: CrashCounts) {
+    this.#ranking = new Ranking(crashCounts);
     this.#budgetMs = budgetMs;
   }
 
@@ -105,14 +108,19 @@ export class Exploration {
     return { store: window.store, steps: planBranch(window.store, window.played, window.change, variant), window };
   }
 
-  /** Counts a trial that has ended. Unlike `learnFrom`, this does not affect the order of trials. */
-  count({ steps, window }: AgedTrial, { outcome, changes = [], writes = 0 }: TrialSummary): void {
-    if (outcome !== 'pass' && outcome !== 'violation') return;
+  /**
+   * Counts a trial that has ended, and returns its sites and its own crash for the hunt's table. Unlike `learnFrom`,
+   * this does not affect the order of trials.
+   */
+  count({ steps, window }: AgedTrial, { outcome, changes = [], writes = 0 }: TrialSummary): CrashCounts {
+    if (outcome !== 'pass' && outcome !== 'violation') return {};
     for (const change of changes) this.#seen.add(nameChange(change));
     if (window !== undefined) this.#branches++;
     else if (outcome === 'pass') this.#writes = Math.max(this.#writes, Math.min(writes, countWrites(steps)));
-    if (window && changes.some((change) => isSameChange(change, window.change)))
-      this.#crashed.add(nameChange(window.change));
+    const seen = Object.fromEntries(changes.map(({ site }) => [site, {}]));
+    if (!window || !changes.some((change) => isSameChange(change, window.change))) return seen;
+    this.#crashed.add(nameChange(window.change));
+    return { ...seen, ...countCrash(window.change, steps.findLast(({ point }) => point)?.tearSeed !== undefined) };
   }
 
   /** `ms` is how long the trial took. */

@@ -8,6 +8,8 @@
  */
 
 import { callOfSite, fileOfSite, isSendSite } from '../../../history/crash-sites.ts';
+import type { CrashCounts } from '../../../nemesis/crash-sites/counts.ts';
+import { addCrashCounts, countTries } from '../../../nemesis/crash-sites/counts.ts';
 import type { SeenChange } from '../../../nemesis/scheduling/moments.ts';
 import { increment } from '../../tally.ts';
 import type { AgedStore, CrashVariant } from './plans.ts';
@@ -78,7 +80,14 @@ const isOfAwayNode = ({ store, change }: CrashWindow): boolean => change.node ==
 export const nameWindow = (window: CrashWindow): string =>
   `${nameChange(window.change)}, then ${window.nextSite}${isOfAwayNode(window) ? ', away' : ''}`;
 
+/** The entry that a crash at the change adds to a hunt's table of crash sites. */
+export const countCrash = ({ site }: SeenChange, isPowerCut: boolean): CrashCounts => ({
+  [site]: { [isPowerCut ? 'power after' : 'kill after']: 1 },
+});
+
 export class Ranking {
+  /** The tries at each site, by the hunt's seeds and by the branches. */
+  #crashCounts: CrashCounts;
   readonly #youngCalls = new Set<string>();
   /** By node. */
   readonly #stageCalls = new Set<string>();
@@ -88,6 +97,10 @@ export class Ranking {
   readonly #harmful = new Set<CrashWindow>();
   /** The calls that were seen on each file. */
   readonly #calls = new Map<string | undefined, Set<string>>();
+
+  constructor(crashCounts: CrashCounts) {
+    this.#crashCounts = crashCounts;
+  }
 
   /** Returns the unusualness of each change of a trial. A branch has no `stage`. */
   rate(changes: readonly SeenChange[], stage: number | undefined): number[] {
@@ -111,6 +124,8 @@ export class Ranking {
 
   noteTried(candidate: Candidate): void {
     for (const [name] of listWear(candidate)) increment(this.#tries, name);
+    const { window, variant } = candidate;
+    this.#crashCounts = addCrashCounts(this.#crashCounts, countCrash(window.change, variant.isPowerCut));
   }
 
   noteViolation(window: CrashWindow, hasNodeExited: boolean): void {
@@ -119,7 +134,7 @@ export class Ranking {
   }
 
   hasUntriedChange({ window }: Candidate): boolean {
-    return !this.#tries.has(nameChange(window.change));
+    return countTries(this.#crashCounts[window.change.site]) === 0;
   }
 
   isUntried({ window }: Candidate): boolean {
@@ -158,7 +173,6 @@ function listWear({ window, variant }: Candidate): (readonly [name: string, shar
   const call = `${countWrites(window.played)} ${isOfAwayNode(window)} ${nameCall(window.change)}`;
   const kind = `${call} ${variant.isPowerCut} ${variant.firstQuorum === null}`;
   return [
-    [nameChange(window.change), 0],
     [nameWindow(window), 0.05],
     [call, 0.15],
     [kind, 0.5],

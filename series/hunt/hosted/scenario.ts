@@ -1,6 +1,6 @@
 /**
  * The random settings of one trial in a simulated hunt, as plain data. draw-scenario.ts draws them from a seed, and
- * ../scenario-spec.ts turns them into the trial's spec.
+ * spec.ts turns them into the trial's spec.
  */
 
 import type { ClockOptions, DiskOptions, NetworkOptions, ProcessOptions } from '../../../world/simulator/options.ts';

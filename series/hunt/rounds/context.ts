@@ -6,7 +6,9 @@ import { holdMsOf } from '../../../trial/spec/hold-time.ts';
 import { capabilitiesOf } from '../../../trial/spec/possible-faults.ts';
 import type { CompleteSpec } from '../../../trial/spec/schema.ts';
 import { nodesOf } from '../../../trial/spec/spec.ts';
-import type { FailoverInfo } from '../scenarios/generator.ts';
+import { worldKindOf } from '../../../trial/spec/world-kind.ts';
+import type { FailoverInfo } from '../draw/generator.ts';
+import { paceOf } from '../draw/pace.ts';
 import type { RoundFaults } from './faults.ts';
 
 export interface RoundSeries {
@@ -39,9 +41,7 @@ export interface RoundContext {
   readonly hasSites: boolean;
 }
 
-/** A system that states no failover time may need half a minute. On processes, such a wait costs more. */
-const SLOW_FAILOVER_MS = { simulated: 35_000, real: 16_000 };
-/** It may also never fail over, so only some seeds wait that long. */
+/** A system that states no failover time may never fail over, so only some seeds wait long for that. */
 const PATIENT_PPM = 333_000;
 const LONG_OUTAGE_MIN_MS = 7000;
 
@@ -53,7 +53,7 @@ export function buildRoundContext(
   const { seed, world } = spec;
   const holdMs = holdMsOf(spec);
   const hasSites = capabilitiesOf(systemOf(spec), world).has('crash-points');
-  const slowFailoverMs = SLOW_FAILOVER_MS[hasSites ? 'simulated' : 'real'];
+  const { slowFailoverMs } = paceOf({ kind: worldKindOf(spec) });
   const isPatient = !isStated && chance(draws(seed, 'hunt.rounds.patience')(), PATIENT_PPM);
   return {
     ...given,

@@ -2,18 +2,14 @@
 
 import { MS } from '../../../history/time-units.ts';
 import type { ScheduledFault } from '../../../nemesis/scheduling/schedule.ts';
+import { AFTERMATH_MS } from '../draw/rushes.ts';
 import type { RoundContext, RoundSeries } from './context.ts';
 import { planRounds } from './plans.ts';
 import { RoundTimeline } from './timeline.ts';
 
-/** By default, most stores keep some hundreds or about ten thousand entries for a node that lags. */
-export const SNAPSHOT_WRITES = [1200, 1200, 11_000];
-
 /** Before the first round, the store fills, and shows the sites that it reaches anyway. */
 const LEAD_IN_MS = 300;
 const RUSH_NS = { first: 150 * MS, shortest: 10 * MS };
-/** How long clients continue after the last round. */
-const AFTERMATH_MS = 600;
 
 /** With `timeMs`, it has as many rounds as fit. Null if none does, or if no fault can take a node away. */
 export function drawRoundSchedule(

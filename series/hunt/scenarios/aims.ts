@@ -5,6 +5,7 @@
 
 import { type CrashCounts, countCrashes } from '../../../nemesis/crash-sites/counts.ts';
 import type { FaultPredicate } from '../../../nemesis/lookup.ts';
+import type { WorldKind } from '../../../trial/spec/world-kind.ts';
 
 /** The part of a hunt's tally that shows whether an aim was met. */
 interface Evidence {
@@ -18,11 +19,14 @@ interface Evidence {
 export interface Aim {
   /** Completes "the scenario did not". */
   readonly what: string;
+  /** Default: in every kind of world. */
+  readonly onlyIn?: WorldKind;
   isMet(evidence: Evidence): boolean;
 }
 
 export const CRASH_AT_SITE: Aim = {
   what: 'crash a node at a crash site',
+  onlyIn: 'servers',
   isMet: ({ crashCounts = {} }) => Object.values(crashCounts).some((counts) => countCrashes(counts) > 0),
 };
 

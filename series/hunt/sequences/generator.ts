@@ -5,18 +5,14 @@ import { delaysAnyLink, resizesCluster } from '../../../nemesis/lookup.ts';
 import type { ScheduledFault } from '../../../nemesis/scheduling/schedule.ts';
 import { chance, pick } from '../../../runtime/draw.ts';
 import { nodesOf } from '../../../trial/spec/spec.ts';
-import { drawCompactions, followsFeed } from '../scenarios/feeds.ts';
-import {
-  createScenarioDraw,
-  type DrawnFaults,
-  type FailoverInfo,
-  type FaultContext,
-  type FaultGenerator,
-} from '../scenarios/generator.ts';
+import { drawCompactions, followsFeed } from '../draw/feeds.ts';
+import type { DrawnFaults, FailoverInfo, FaultContext, FaultGenerator } from '../draw/generator.ts';
+import { createScenarioDraw } from '../draw/generator.ts';
+import { BASE_TRIAL_MS, paceOf } from '../draw/pace.ts';
+import { addRushes } from '../draw/rushes.ts';
 import type { KindChoice } from './kinds.ts';
-import { drawFaultSequence, type drawUnevenDelays, type FaultTiming, type ScheduleContext } from './schedule.ts';
+import { drawFaultSequence, drawUnevenDelays, type FaultTiming, type ScheduleContext } from './schedule.ts';
 
-export const BASE_TRIAL_MS = 5000;
 /** A change of members comes late in a trial, which then lasts this much longer. */
 const MEMBERSHIP_EXTRA_MS = 2000;
 
@@ -29,43 +25,48 @@ export interface Sequence {
   readonly kinds: KindChoice;
   /** The lengths of the faults and of the gaps between them. `trialMs` is the length of the trial. */
   timing(failover: FailoverInfo): FaultTiming & { readonly trialMs: number };
-  /** Network delays in the background, and how often a trial has them. */
-  readonly delays?: Delays & { readonly ppm: number };
+  /** How often a trial has network delays in the background. */
+  readonly delaysPpm?: number;
+  /** Whether each fault of simulated servers waits until they serve again. */
+  readonly awaitsService?: boolean;
 }
 
-export const sequence = ({ kinds: chooseKinds, timing: timingOf, delays }: Sequence): FaultGenerator => ({
-  traits: {},
-  draw(context) {
-    const { seed, possible, failover } = context;
+export const sequence =
+  ({ kinds: chooseKinds, timing: timingOf, delaysPpm = 0, awaitsService }: Sequence): FaultGenerator =>
+  (context) => {
+    const { seed, hunt, possible, failover } = context;
     const kinds = chooseKinds(seed, possible);
     const timing = timingOf(failover);
     // If the hunt allows no faults, the trial need not be as long as they would make it.
     const usualMs = kinds.length === 0 ? BASE_TRIAL_MS : timing.trialMs;
     const trialMs = usualMs + (kinds.some(resizesCluster) ? MEMBERSHIP_EXTRA_MS : 0);
-    const isDelayed = delays !== undefined && chance(createScenarioDraw(seed)('hasDelays'), delays.ppm);
-    return drawTrial(context, { kinds, trialMs, delays: isDelayed ? delays : undefined }, (trial) =>
+    const isDelayed = chance(createScenarioDraw(seed)('hasDelays'), delaysPpm);
+    const delays = isDelayed ? { draw: drawUnevenDelays, maxMs: paceOf(hunt).delaysMs } : undefined;
+    return drawTrial(context, { kinds, trialMs, delays, awaitsService }, (trial) =>
       drawFaultSequence(trial, kinds, timing),
     );
-  },
-});
+  };
 
-export const onlyDelays = (delays: Delays, trialMs: number): FaultGenerator => ({
-  traits: { hasOnlyDelays: true },
-  draw: (context) => drawTrial(context, { kinds: [], trialMs, delays }, () => []),
-});
+export const onlyDelays =
+  (delays: Delays, trialMs: number): FaultGenerator =>
+  (context) =>
+    drawTrial(context, { kinds: [], trialMs, delays }, () => []);
 
 interface TrialOutline {
   readonly kinds: readonly Fault[];
   readonly trialMs: number;
   readonly delays: Delays | undefined;
+  readonly awaitsService?: boolean | undefined;
 }
 
 /** Adds the background to the faults: the delays, and compactions for a change feed. */
 function drawTrial(
-  { seed, plan, possible, specWith }: FaultContext,
-  { kinds, trialMs, delays }: TrialOutline,
+  context: FaultContext,
+  { kinds, trialMs, delays, awaitsService }: TrialOutline,
   drawFaults: (trial: ScheduleContext) => ScheduledFault[],
 ): DrawnFaults {
+  const { seed, hunt, possible, specWith } = context;
+  const { plan } = hunt;
   const spec = specWith(kinds);
   const timeMs = plan.timeMs ?? trialMs;
   const trial = { seed, nodes: nodesOf(spec), timeMs };
@@ -79,5 +80,7 @@ function drawTrial(
     ...(followsFeed(spec.workload) ? drawCompactions(trial, possible, kinds) : []),
     ...drawFaults(trial),
   ];
-  return { schedule: schedule.sort((a, b) => a.at - b.at), timeMs, nodes: spec.nodes, spares: spec.spares, delayMaxMs };
+  schedule.sort((a, b) => a.at - b.at);
+  const drawn = { schedule, timeMs, nodes: spec.nodes, spares: spec.spares, delayMaxMs };
+  return hunt.kind === 'servers' ? addRushes(drawn, context, awaitsService) : drawn;
 }

@@ -1,7 +1,7 @@
 /** Turns each find that a nightly run's hunt stores into results of its own. */
 
 import { createExcuseTest } from '../../failure/grouping.ts';
-import { formatSeedRerun } from '../../hunt/hunt.ts';
+import { formatSeedRerun } from '../../hunt/commands.ts';
 import type { HuntTally } from '../../hunt/hunt-tally.ts';
 import type { HuntParts } from '../../hunt/worlds.ts';
 import { huntPartOf, NotRepeatable } from '../../hunt/worlds.ts';
@@ -109,7 +109,7 @@ export class HuntFinds {
     return {
       id: `${id}/${place}`,
       title: `found by hunting, ${formatTrialName(run)}${scenario ? `, scenario ${scenario}` : ''}`,
-      again: formatSeedRerun(huntPartOf(parts, run), { serverSeeds: tally.serverSeeds ?? [] }, seed),
+      again: formatSeedRerun(huntPartOf(parts, run), { serverSeeds: tally.serverSeeds ?? [] }, run),
     };
   }
 }

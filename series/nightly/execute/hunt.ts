@@ -16,12 +16,12 @@ import { isSimulated } from '../../../world/name.ts';
 import { isFailure } from '../../failure/failure.ts';
 import { createExcuseTest } from '../../failure/grouping.ts';
 import { createCutoffSignal, GRACE_MS } from '../../hunt/budget.ts';
+import { formatHuntCommand } from '../../hunt/commands.ts';
 import { runHunt } from '../../hunt/driver.ts';
 import { listHuntGaps } from '../../hunt/gaps.ts';
-import { formatHuntCommand } from '../../hunt/hunt.ts';
 import { HuntTally } from '../../hunt/hunt-tally.ts';
 import { createLocalExecutor } from '../../hunt/seed-executor.ts';
-import { computeSiteCoverage, describeAgeing, describeSiteCoverage } from '../../hunt/servers/site-coverage.ts';
+import { computeSiteCoverage, describeAgeing, describeSiteCoverage } from '../../hunt/site-coverage.ts';
 import { describeLeftOut, describeUntested, findOmissions } from '../../hunt/untested.ts';
 import {
   describeNotSimulated,

@@ -13,14 +13,27 @@ import { hasPickedOperations } from '../../../trial/spec/script.ts';
 import { selectTestedFields } from '../../../trial/spec/tested.ts';
 import { givenRecoveryMs } from '../../../trial/spec/timing.ts';
 import { worldKindOf } from '../../../trial/spec/world-kind.ts';
-import { listScenarioNames } from '../../hunt/catalogue.ts';
-import { buildSeedSpec, type Hunt } from '../../hunt/hunt.ts';
+import type { Hunt } from '../../hunt/hunt.ts';
+import { crashes } from '../../hunt/scenarios/crashes.ts';
+import { largeValues } from '../../hunt/scenarios/large-values.ts';
+import { longLog } from '../../hunt/scenarios/long-log.ts';
+import { mixed } from '../../hunt/scenarios/mixed.ts';
+import { rounds } from '../../hunt/scenarios/rounds.ts';
+import type { Scenario } from '../../hunt/scenarios/scenario.ts';
+import { listSuitableScenarios } from '../../hunt/scenarios/table.ts';
+import { timers } from '../../hunt/scenarios/timers.ts';
+import { NOTHING_LEARNED } from '../../hunt/search/learned.ts';
 import type { SiteCrash } from '../../observed/reached.ts';
 
-/** The scenarios of a hunt that run long enough for a checkpoint. The last costs the most. */
-const LONG_SCENARIOS = ['compactions', 'short-timers', 'timers', 'large-values'];
-/** Those that crash the store at its sites. */
-const CRASHING_SCENARIOS = ['rounds', 'crashes', 'variety', ...LONG_SCENARIOS, 'large-value-rounds'];
+/** A scenario of a hunt, and the number of the turn that has the wanted variant. */
+type Variant = readonly [Scenario, turn: number];
+
+/** These run long enough for a checkpoint. The last costs the most. */
+// biome-ignore format: a table
+const LONG_SCENARIOS: readonly Variant[] = [[crashes, 3], [timers, 0], [timers, 2], [largeValues, 0]];
+/** These crash the store at its sites. */
+// biome-ignore format: a table
+const CRASHING_SCENARIOS: readonly Variant[] = [[rounds, 0], [crashes, 2], [mixed, 0], ...LONG_SCENARIOS, [longLog, 0]];
 /** Just over ten minutes, a common period of timers. */
 const LONG_WAIT_NS = 660 * SECOND;
 const LONGER_BY = 4;
@@ -57,7 +70,7 @@ function withLongWait(fault: ScheduledFault): ScheduledFault {
 }
 
 /** One seed of each of these scenarios that suits the store. */
-function listHuntScenarios(spec: CompleteSpec, crashKind: string, names: readonly string[]): CompleteSpec[] {
+function listHuntScenarios(spec: CompleteSpec, crashKind: string, variants: readonly Variant[]): CompleteSpec[] {
   const { workload, nodes, date, check, deletes, largeValues, startMs, environment } = spec;
   const recoveryMs = givenRecoveryMs(spec);
   const faults = [crashKind, ...listPossibleFaults(spec).filter(compactsLogs)];
@@ -68,10 +81,11 @@ function listHuntScenarios(spec: CompleteSpec, crashKind: string, names: readonl
     target: { ...selectTestedFields(spec), nodes, date, check, deletes, largeValues, faults },
     plan: { workloads: [workload], sizes: [nodes], faults, timeMs: null, startMs, recoveryMs, leftOut: {} },
   };
-  const suitable = listScenarioNames(hunt);
-  return names
-    .filter((name) => suitable.includes(name))
-    .map((scenario, index) => ({ ...buildSeedSpec(index, { ...hunt, scenario }), environment }));
+  const suitable = listSuitableScenarios(hunt);
+  const turn = { hunt, workloadNumber: null, learned: NOTHING_LEARNED };
+  return variants
+    .filter(([scenario]) => suitable.includes(scenario))
+    .map(([scenario, number], seed) => ({ ...scenario.draw({ ...turn, scenario, number, seed }), environment }));
 }
 
 /**

@@ -13,7 +13,7 @@ import { raiseNextSeed, readNextSeed } from '../../../history/store/hunts.ts';
 import { SEED_MAX } from '../../../runtime/draw.ts';
 import { HuntTally } from '../../../series/hunt/hunt-tally.ts';
 import { findNextSeed, hashTarget, withoutDefaults } from '../../../series/hunt/next-seed.ts';
-import { planHunt } from '../../../series/hunt/processes/plan.ts';
+import { planHunt } from '../../../series/hunt/planning/plan.ts';
 import type { SeedExecutor } from '../../../series/hunt/seed-executor.ts';
 import { runSeeds } from '../../../series/hunt/seeds.ts';
 import { summarizeWithoutVerdict } from '../../../series/summary.ts';

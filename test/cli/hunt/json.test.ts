@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
 import { buildHuntJson } from '../../../cli/hunt/output.ts';
-import { createHostedHunt } from '../../../series/hunt/hunt.ts';
+import { createHostedHunt } from '../../../series/hunt/planning/hosted.ts';
 import { buildSummary, tallySeeds } from '../../series/summaries.ts';
 
 it("a hunt's JSON calls a calibration `probe`, and a confirmation `rerun`", () => {

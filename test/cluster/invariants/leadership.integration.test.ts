@@ -1,7 +1,6 @@
 /** Each liveness oracle must fire for its target bug, and stay silent for the correct replica in the same scenario. */
 
 import { describe, expect, it } from 'vitest';
-import { buildScenarioSpec } from '../../../series/hunt/scenario-spec.ts';
 import { DEFAULT_TUNING } from '../../../systems/raft/raft.ts';
 import { simulateTrial } from '../../../trial/simulate.ts';
 import { parseSpec } from '../../../trial/spec/spec.ts';
@@ -12,6 +11,7 @@ import {
   FAULT_FREE_NETWORK,
   FAULT_FREE_PROCESS,
 } from '../../../world/simulator/options.ts';
+import { buildScenarioSpec } from '../../series/hunt/specs.ts';
 import { seriesLength } from '../../series-length.ts';
 
 const CORRECT_SEEDS = seriesLength({ suite: 1, nightly: 5 });

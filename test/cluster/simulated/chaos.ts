@@ -12,7 +12,6 @@ import { Replica } from '../../../cluster/replica/replica.ts';
 import type { Operation } from '../../../history/operation.ts';
 import { MemoryRecorder } from '../../../history/store/memory-recorder.ts';
 import { FAULTS } from '../../../nemesis/registry.ts';
-import { drawScenario } from '../../../series/hunt/hosted/scenarios.ts';
 import { RaftCluster } from '../../../systems/raft/raft.ts';
 import { type DriveResult, Driver } from '../../../trial/phases/driver.ts';
 import { parseSpec } from '../../../trial/spec/spec.ts';
@@ -22,6 +21,7 @@ import type { SimulatorOptions } from '../../../world/simulator/options.ts';
 import type { TraceEvent } from '../../../world/simulator/trace.ts';
 import type { InvariantViolation } from '../../../world/simulator/watch.ts';
 import { SimulatedWorld } from '../../../world/simulator/world.ts';
+import { drawScenario } from '../../series/hunt/specs.ts';
 
 export interface ChaosOptions {
   readonly timeMs?: number;

@@ -1,8 +1,8 @@
 /** The real replica in simulated worlds. */
 
 import { describe, expect, it } from 'vitest';
-import { drawScenario } from '../../../series/hunt/hosted/scenarios.ts';
 import type { TraceEvent } from '../../../world/simulator/trace.ts';
+import { drawScenario } from '../../series/hunt/specs.ts';
 import { seriesLength } from '../../series-length.ts';
 import { firstDifference } from '../../world/simulator/first-difference.ts';
 import { runChaos, whyIncorrect } from './chaos.ts';

@@ -9,8 +9,8 @@ import { renderReport } from '../../../reports/trial/report.ts';
 import { createSentenceContext } from '../../../reports/trial/sentence/context.ts';
 import type { TrialData } from '../../../reports/trial/trial-data.ts';
 import { formatValue } from '../../../reports/wording.ts';
-import { buildScenarioSpec } from '../../../series/hunt/scenario-spec.ts';
-import { HOSTED_TRIAL_MS } from '../../../series/hunt/worlds.ts';
+import { HOSTED_TRIAL_MS } from '../../../series/hunt/hosted/spec.ts';
+import { buildScenarioSpec } from '../../series/hunt/specs.ts';
 import { decodeEmbeddedData } from '../embedded-data.ts';
 import { textOf } from '../records.ts';
 import { simulateSpec } from '../simulated.ts';
@@ -57,10 +57,16 @@ const SEEDS: { readonly [bug: string]: number } = {
   'joint-quorums-pooled': 12,
 };
 
+/** The scenario in which each seed shows its bugs. */
+// biome-ignore format: a table
+const SCENARIOS = { outage: [1, 3, 67, 79], lagging: [2, 12], chased: [5, 9, 14, 62], installs: [8, 34], mixed: [15, 16, 47, 159], changes: [46], 'message-types': [130] };
+
 const NAMES = BUGS.filter(({ breaks }) => breaks.length > 0).map(({ name }) => name);
 
 it.each(NAMES)('the report of %s has one source of facts', async (bug) => {
-  const data = await simulateSpec(buildScenarioSpec(SEEDS[bug] ?? 1, { bugs: [bug], timeMs: HOSTED_TRIAL_MS }));
+  const seed = SEEDS[bug] ?? 1;
+  const [scenario] = Object.entries(SCENARIOS).find(([, seeds]) => seeds.includes(seed)) ?? [];
+  const data = await simulateSpec(buildScenarioSpec(seed, { bugs: [bug], timeMs: HOSTED_TRIAL_MS, scenario }));
   expect(data.trial.outcome).toBe('violation');
   const page = renderReport(data);
   const headline = textOf(/<h1>.*?<\/h1>(\s*<p class="circumstances">.*?<\/p>)?/s.exec(page)?.[0] ?? '').replaceAll(

@@ -28,8 +28,7 @@ it.each([
   ['servers', 'aged', { clientsKeepState: true }, 'vacuous'],
   ['servers', 'lengths', {}, 'vacuous'],
   ['servers', 'lengths', { triedShapes: ['long values'] }, 'pass'],
-  ['processes', 'blackout', {}, 'vacuous'],
-  ['processes', 'blackout', { tested: ['register', 'power'] }, 'pass'],
+  ['processes', 'crashes', {}, 'pass'],
 ] as const)('a hunt of %s with the scenario %s, whose pass had %j, is %s', async (kind, scenario, did, outcome) => {
   expect(await huntScenario(kind, scenario, did)).toBe(outcome);
 });

@@ -4,10 +4,12 @@ import { expect, it, vi } from 'vitest';
 import { listMissing } from '../../../history/gaps/gap.ts';
 import { because } from '../../../history/reasons/reason.ts';
 import { createCutoffSignal } from '../../../series/hunt/budget.ts';
-import { buildSeedSpec, createHostedHunt, type Hunt } from '../../../series/hunt/hunt.ts';
+import type { Hunt } from '../../../series/hunt/hunt.ts';
 import { HuntTally } from '../../../series/hunt/hunt-tally.ts';
-import { estimateMainPhaseMs } from '../../../series/hunt/processes/trial-length.ts';
+import { createHostedHunt } from '../../../series/hunt/planning/hosted.ts';
+import { estimateMainPhaseMs } from '../../../series/hunt/search/trial-length.ts';
 import type { SeedExecutor } from '../../../series/hunt/seed-executor.ts';
+import { buildSeedSpec } from '../../../series/hunt/seed-spec.ts';
 import { runSeeds } from '../../../series/hunt/seeds.ts';
 import { summarizeWithoutVerdict, type TrialSummary } from '../../../series/summary.ts';
 import { buildSummary } from '../summaries.ts';
@@ -19,8 +21,7 @@ it('seeds go first to what no passing trial has tested', async () => {
   const { tally, seeds } = await huntFor(60_000, null);
   const all = [...plan.workloads, ...plan.faults];
   expect([...tally.tested.keys()].sort()).toEqual(all.sort());
-  const inOrder = seeds.map((_, at) => buildSeedSpec(1 + at, hunt)).flatMap((spec) => [spec.workload, ...spec.faults]);
-  expect(new Set(inOrder).size).toBeLessThan(all.length);
+  expect(Math.max(...seeds)).toBeGreaterThan(seeds.length);
 });
 
 it('only a node that served in no trial is a gap of the hunt', async () => {

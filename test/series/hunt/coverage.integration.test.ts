@@ -2,12 +2,11 @@
 
 import { describe, expect, it } from 'vitest';
 import { FAULTS } from '../../../nemesis/registry.ts';
-import { drawScenario } from '../../../series/hunt/hosted/scenarios.ts';
-import { buildScenarioSpec } from '../../../series/hunt/scenario-spec.ts';
 import { chooseHostedWorkloads } from '../../../series/hunt/workloads.ts';
 import { createSingleTrialOptions } from '../../../series/runner.ts';
 import { seriesLength } from '../../series-length.ts';
 import { sharedRunner } from '../shared-runner.ts';
+import { buildScenarioSpec, drawScenario } from './specs.ts';
 
 const { huntHosted, runner } = sharedRunner();
 const correct = { bugs: [], timeMs: 1000 };

@@ -1,10 +1,10 @@
 import * as fc from 'fast-check';
 import { expect, it } from 'vitest';
-import { buildScenarioSpec } from '../../../series/hunt/scenario-spec.ts';
 import { BUILT_IN_DEFINITIONS } from '../../../trial/spec/definitions.ts';
 import { withFile } from '../../../trial/spec/user-files.ts';
 import { scratchDirectory } from '../../history/scratch.ts';
 import { writeSolo } from '../solo-node.ts';
+import { buildScenarioSpec } from './specs.ts';
 
 it("a hunt crashes a user's node only if it may kill it", async () => {
   const system = writeSolo(scratchDirectory());

@@ -6,8 +6,9 @@ import { createGap, expecting } from '../../../history/gaps/gap.ts';
 import { because } from '../../../history/reasons/reason.ts';
 import type { TrialOutcome } from '../../../history/trial-records.ts';
 import { type HuntOptions, runHunt } from '../../../series/hunt/driver.ts';
-import { createHostedHunt, type Hunt } from '../../../series/hunt/hunt.ts';
+import type { Hunt } from '../../../series/hunt/hunt.ts';
 import { HuntTally } from '../../../series/hunt/hunt-tally.ts';
+import { createHostedHunt } from '../../../series/hunt/planning/hosted.ts';
 import type { SeedExecutor } from '../../../series/hunt/seed-executor.ts';
 import { findOmissions } from '../../../series/hunt/untested.ts';
 import { summarizeWithoutVerdict } from '../../../series/summary.ts';
@@ -185,7 +186,7 @@ it.each([
   });
   await runHunt(parts, { from: 1, seedsMax: 10, tally, createExecutor });
   expect(tally).toMatchObject({ outcome: 'pass', trials: 10, onProcesses });
-  expect([...tally.standardOutcomes.keys()][0]).toBe('full speed');
+  expect([...tally.processOutcomes.keys()][0]).toBe('full-speed');
 });
 
 it('the last batch of a hunt ends with its range, and then the hunters are released', async () => {

@@ -3,12 +3,15 @@ import { expect, it } from 'vitest';
 import { because } from '../../../history/reasons/reason.ts';
 import type { CrashCounts } from '../../../nemesis/crash-sites/counts.ts';
 import { below, draws } from '../../../runtime/draw.ts';
-import { buildSeedSpec, formatSeedRerun, type Hunt } from '../../../series/hunt/hunt.ts';
+import { formatSeedRerun } from '../../../series/hunt/commands.ts';
+import type { Hunt } from '../../../series/hunt/hunt.ts';
 import { HuntTally } from '../../../series/hunt/hunt-tally.ts';
+import type { Learned } from '../../../series/hunt/search/learned.ts';
+import { learnFromTrial, NOTHING_LEARNED } from '../../../series/hunt/search/learned.ts';
 import type { SeedExecutor } from '../../../series/hunt/seed-executor.ts';
+import { buildSeedSpec } from '../../../series/hunt/seed-spec.ts';
 import { runSeeds } from '../../../series/hunt/seeds.ts';
-import { type Learned, learnFromTrial, NOTHING_LEARNED } from '../../../series/hunt/servers/learned.ts';
-import { computeSiteCoverage, describeSiteCoverage } from '../../../series/hunt/servers/site-coverage.ts';
+import { computeSiteCoverage, describeSiteCoverage } from '../../../series/hunt/site-coverage.ts';
 import { batchJobSchema, runBatch } from '../../../series/queue/hunt.ts';
 import { summarizeWithoutVerdict } from '../../../series/summary.ts';
 import { scriptRunner } from '../summaries.ts';
@@ -40,8 +43,7 @@ async function listKnownSites(threads: number): Promise<string[][]> {
 
 it('each seed learns from the same earlier seeds, however many threads there are', async () => {
   const known = await listKnownSites(1);
-  // Seed 6 has an aged store, which comes first for a single node.
-  expect(known[9]).toEqual(['write 6', 'write 1']);
+  expect(known[10]).toEqual(['write 1', 'write 2']);
   expect(known).toHaveLength(60);
   for (const threads of [2, 5, 100]) expect(await listKnownSites(threads)).toEqual(known);
 });
@@ -72,8 +74,8 @@ it('no seed stops early if a failure is expected', () => {
 
 it('the command for one seed includes the seeds that it learned from', () => {
   const tally = { serverSeeds: [108, 100, 101, 103, 104, 105, 106, 107, 109, 102] };
-  expect(formatSeedRerun(hunt, tally, 103)).toMatch(/--seed 103 --seeds 1$/);
-  expect(formatSeedRerun(hunt, tally, 102)).toMatch(/--seed 100 --seeds 10 --keep-going$/);
+  expect(formatSeedRerun(hunt, tally, { seed: 103 })).toMatch(/--seed 103 --seeds 1$/);
+  expect(formatSeedRerun(hunt, tally, { seed: 102 })).toMatch(/--seed 100 --seeds 10 --keep-going$/);
 });
 
 it.each([

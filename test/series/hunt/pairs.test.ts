@@ -1,8 +1,9 @@
 import { describe, expect, it } from 'vitest';
 import { BUILT_IN_FAULTS } from '../../../nemesis/registry.ts';
-import { buildSeedSpec, type Hunt } from '../../../series/hunt/hunt.ts';
+import type { Hunt } from '../../../series/hunt/hunt.ts';
 import { choosePairs, type FaultPair, isLikely, listFaultPairs } from '../../../series/hunt/pairs/catalogue.ts';
 import { drawPairSchedule, pairLengthMsOf } from '../../../series/hunt/pairs/schedule.ts';
+import { buildSeedSpec } from '../../../series/hunt/seed-spec.ts';
 import { listEffectivePairs } from '../../../series/observed/fault-pairs.ts';
 import { withRecordedFaults } from '../../../series/repro/rerun-spec.ts';
 import { simulateTrial } from '../../../trial/simulate.ts';

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
-import { planHunt } from '../../../series/hunt/processes/plan.ts';
-import { buildProcessSpec } from '../../../series/hunt/processes/seed-spec.ts';
-import { buildScenarioSpec } from '../../../series/hunt/scenario-spec.ts';
+import type { Hunt } from '../../../series/hunt/hunt.ts';
+import { planHunt } from '../../../series/hunt/planning/plan.ts';
+import { buildSeedSpec } from '../../../series/hunt/seed-spec.ts';
 import type { HuntTarget } from '../../../series/hunt/target.ts';
 import { chooseClaimedWorkloads } from '../../../series/hunt/workloads.ts';
 import { Tally } from '../../../series/tally.ts';
@@ -9,13 +9,15 @@ import { parseSpec } from '../../../trial/spec/spec.ts';
 import { register } from '../../../workload/register.ts';
 import { WorkloadRun } from '../../../workload/run.ts';
 import { sharedRunner } from '../shared-runner.ts';
+import { buildScenarioSpec } from './specs.ts';
 
 const { runner } = sharedRunner();
 const seeds = Array.from({ length: 200 }, (_, at) => at);
 
 async function specsOf(target: HuntTarget, timeMs: number | null = null) {
   const plan = await planHunt(target, runner, { timeMs, tally: new Tally() });
-  return { plan, specs: seeds.map((seed) => buildProcessSpec(seed, { target, plan, bugs: [], world: 'processes' })) };
+  const hunt: Hunt = { kind: 'processes', world: 'processes', target, plan, bugs: [] };
+  return { plan, specs: seeds.map((seed) => buildSeedSpec(seed, hunt)) };
 }
 
 describe('scenarios on processes', () => {

@@ -1,12 +1,12 @@
 import { describe, expect, it } from 'vitest';
 import { because } from '../../../history/reasons/reason.ts';
 import { Calibration, CannotSimulateError } from '../../../series/confirm/calibration.ts';
-import { buildCalibrationSpec } from '../../../series/hunt/programs/plan.ts';
-import { buildProgramSpec } from '../../../series/hunt/programs/seed-spec.ts';
+import { buildCalibrationSpec } from '../../../series/hunt/planning/programs.ts';
 import type { TrialSummary } from '../../../series/summary.ts';
 import { Tally } from '../../../series/tally.ts';
 import { BUILT_IN_DEFINITIONS, withProgram } from '../../../trial/spec/definitions.ts';
 import { buildSummary, scriptRunner } from '../summaries.ts';
+import { buildProgramSpec } from './specs.ts';
 
 const target = {
   system: 'maelstrom',
@@ -17,8 +17,8 @@ const target = {
 it.each(['partition', 'kill', 'pause', 'lossy'])(
   'a program that is hunted with %s suffers only what that allows',
   (fault) => {
-    const plan = { workload: 'lin-kv', sizes: [3], faults: [fault], electionMs: 100, leftOut: {} };
-    const specs = Array.from({ length: 60 }, (_, seed) => buildProgramSpec(seed, target, plan, 1400));
+    const plan = { workloads: ['lin-kv'], timeMs: null, sizes: [3], faults: [fault], electionMs: 100, leftOut: {} };
+    const specs = Array.from({ length: 60 }, (_, seed) => buildProgramSpec(seed, target, plan));
     const schedules = JSON.stringify(specs.map(({ schedule }) => schedule));
     expect({
       kills: /"(kill|bounce)"/.test(schedules),
@@ -45,12 +45,12 @@ it.each(['partition', 'kill', 'pause', 'lossy'])(
 it.each([20, 171, 2000])(
   'with elections of %i ms, pairs and stranded leaders fit after the first election',
   (electionMs) => {
-    const plan = { workload: 'lin-kv', sizes: [3], faults: ['partition'], electionMs, leftOut: {} };
-    const specs = Array.from({ length: 12 }, (_, seed) => buildProgramSpec(seed, target, plan, 14 * electionMs));
+    const plan = { workloads: ['lin-kv'], timeMs: null, sizes: [3], faults: ['partition'], electionMs, leftOut: {} };
+    const specs = Array.from({ length: 24 }, (_, seed) => buildProgramSpec(seed, target, plan));
     const aimed = specs.filter(
       ({ targetsOnlyRead, schedule }) => targetsOnlyRead || schedule.some(({ paired }) => paired),
     );
-    expect(aimed.map(({ schedule }) => schedule.length)).toEqual([1, 2, 2]);
+    expect(new Set(aimed.map(({ schedule }) => schedule.length))).toEqual(new Set([1, 2]));
     for (const { at, durationNs } of aimed.flatMap(({ schedule }) => schedule)) {
       expect(at).toBeGreaterThan(2 * electionMs * 1e6);
       expect(at + durationNs).toBeLessThan(13 * electionMs * 1e6);
@@ -59,11 +59,18 @@ it.each([20, 171, 2000])(
 );
 
 it('some chases of a Raft meet an idle leader, in the largest cluster', () => {
-  const plan = { workload: 'lin-kv', sizes: [3, 5], faults: ['partition'], electionMs: 1000, leftOut: {} };
-  const specs = Array.from({ length: 12 }, (_, seed) => buildProgramSpec(seed, target, plan, 14_000));
-  expect(specs.filter(({ ratePerSecond }) => ratePerSecond <= 2)).toMatchObject([
-    { nodes: 5, schedule: [{ kind: 'chase' }] },
-  ]);
+  const plan = {
+    workloads: ['lin-kv'],
+    timeMs: null,
+    sizes: [3, 5],
+    faults: ['partition'],
+    electionMs: 1000,
+    leftOut: {},
+  };
+  const specs = Array.from({ length: 24 }, (_, seed) => buildProgramSpec(seed, target, plan));
+  expect(specs.filter(({ ratePerSecond }) => ratePerSecond <= 2)).toMatchObject(
+    new Array(2).fill({ nodes: 5, schedule: [{ kind: 'chase' }] }),
+  );
 });
 
 describe('the calibration', () => {

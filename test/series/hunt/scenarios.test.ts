@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { FAULTS } from '../../../nemesis/registry.ts';
 import { adaptToUserNode } from '../../../series/hunt/hosted/adapt.ts';
-import { drawScenario } from '../../../series/hunt/hosted/scenarios.ts';
+import { drawScenario } from './specs.ts';
 
 const MS = 1_000_000;
 
@@ -26,7 +26,7 @@ test('a scenario with lease reads keeps its clocks within their bound', () => {
 
 test.each([1, 2])('a user’s system of %i nodes keeps its size, and gets a light load', (size) => {
   for (let seed = 0; seed < 30; seed++) {
-    const fitted = adaptToUserNode(drawScenario(seed, [...FAULTS.keys()], false), size);
+    const fitted = adaptToUserNode(drawScenario(seed, [...FAULTS.keys()]), size);
     expect(fitted).toMatchObject({ memberCount: size, spares: 0 });
     expect(fitted.ratePerSecond).toBeLessThanOrEqual(100);
   }

@@ -1,8 +1,9 @@
 import { expect, it } from 'vitest';
 import { because } from '../../../history/reasons/reason.ts';
-import { buildSeedSpec, type Hunt, scenariosSchema } from '../../../series/hunt/hunt.ts';
-import { chooseDefaultWorld, planHunt } from '../../../series/hunt/processes/plan.ts';
-import { planServerHunt } from '../../../series/hunt/servers/plan.ts';
+import { type Hunt, scenariosSchema } from '../../../series/hunt/hunt.ts';
+import { chooseDefaultWorld, planHunt } from '../../../series/hunt/planning/plan.ts';
+import { planServerHunt } from '../../../series/hunt/planning/servers.ts';
+import { buildSeedSpec } from '../../../series/hunt/seed-spec.ts';
 import type { HuntTarget } from '../../../series/hunt/target.ts';
 import { scenariosOf } from '../../../series/queue/hunt.ts';
 import { type Runner, withRunner } from '../../../series/runner.ts';

@@ -2,7 +2,7 @@ import { fileURLToPath } from 'node:url';
 import { describe, expect, it, vi } from 'vitest';
 import { countCrashes } from '../../../nemesis/crash-sites/counts.ts';
 import { describeTrialVerdict } from '../../../reports/trial/sentence/verdict.ts';
-import { buildSeedSpec } from '../../../series/hunt/hunt.ts';
+import { buildSeedSpec } from '../../../series/hunt/seed-spec.ts';
 import { planHuntParts } from '../../../series/hunt/worlds.ts';
 import { withRunner } from '../../../series/runner.ts';
 import { Tally } from '../../../series/tally.ts';

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { buildScenarioSpec } from '../../../series/hunt/scenario-spec.ts';
+import { buildScenarioSpec } from './specs.ts';
 
 it('a hunt makes each limit small in about one seed in ten, independently of the others', () => {
   const specs = Array.from({ length: 400 }, (_, seed) => buildScenarioSpec(seed, { bugs: [], timeMs: 100 }));

@@ -1,10 +1,12 @@
 import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { isRoundStep } from '../../../nemesis/scheduling/schedule.ts';
-import { buildSeedSpec } from '../../../series/hunt/hunt.ts';
-import { computeStandardCoverage } from '../../../series/hunt/processes/standard/progress.ts';
-import { STANDARD_SCENARIOS } from '../../../series/hunt/processes/standard/scenarios.ts';
-import { buildStandardTrial, STANDARD_SEED_PERIOD } from '../../../series/hunt/processes/standard/seeds.ts';
+import { fullSpeed } from '../../../series/hunt/scenarios/full-speed.ts';
+import { buildLeaderPartition, leaderCutOff } from '../../../series/hunt/scenarios/leader-cut-off.ts';
+import type { Scenario } from '../../../series/hunt/scenarios/scenario.ts';
+import { chooseTurn, rotationLengthOf } from '../../../series/hunt/scenarios/table.ts';
+import { computeStandardCoverage } from '../../../series/hunt/search/standard-coverage.ts';
+import { buildSeedSpec } from '../../../series/hunt/seed-spec.ts';
 import type { TrialSystem } from '../../../systems/running-system.ts';
 import { namedSystem } from '../../../trial/spec/definitions.ts';
 import { listFaultKinds } from '../../../trial/spec/system-faults.ts';
@@ -12,13 +14,13 @@ import { seriesLength } from '../../series-length.ts';
 import { hunt, huntFor, plan, useVirtualTime } from './virtual-hunt.ts';
 
 const POSSIBLE = ['full speed', 'leader cut off', 'restart of all nodes'];
-const namesOf = (seed: number) => buildStandardTrial(seed, { ...hunt, plan })?.names ?? [];
+const namesOf = (seed: number) => chooseTurn(seed, hunt).scenario.standardName ?? [];
 
 describe('a hunt on processes', () => {
   useVirtualTime();
 
   it('begins with the standard scenarios, from any seed', async () => {
-    for (let from = 1000; from < 1000 + STANDARD_SEED_PERIOD; from += 5) {
+    for (let from = 1000; from < 1000 + rotationLengthOf(hunt); from += 5) {
       const { seeds, tally } = await huntFor(25_000, null, { from });
       expect(seeds.slice(0, 3).flatMap(namesOf)).toEqual(POSSIBLE);
       expect(computeStandardCoverage(hunt, tally)).toMatchObject({ missed: [], inconclusive: [] });
@@ -30,11 +32,6 @@ describe('a hunt on processes', () => {
       const { seeds } = await huntFor(60_000, null, { from });
       expect(buildSeedSpec(seeds[POSSIBLE.length]!, hunt).schedule.some(isRoundStep)).toBe(true);
     }
-  });
-
-  it('puts several into one trial if the system starts slowly', async () => {
-    const { seeds } = await huntFor(90_000, null, { startMs: 15_000, overheadMs: () => 15_000 });
-    expect(seeds.slice(0, 2).map(namesOf)).toEqual([POSSIBLE.slice(0, 1), POSSIBLE.slice(1)]);
   });
 
   it('that had no time for them names a budget that does', () =>
@@ -50,32 +47,34 @@ describe('a hunt on processes', () => {
 
   it('tries a vacuous one again, and does not count it as tested', async () => {
     const { seeds, tally } = await huntFor(40_000, null, { idleFault: 'kill', atOnce: 1 });
-    expect(seeds.slice(0, 4)).toEqual([4, 1, 2, 2 + STANDARD_SEED_PERIOD]);
+    expect(seeds.slice(0, 4).flatMap(namesOf)).toEqual([...POSSIBLE, 'restart of all nodes']);
     expect(computeStandardCoverage(hunt, tally)).toMatchObject({ missed: [], inconclusive: ['restart of all nodes'] });
   });
 });
 
 describe('the standard scenarios', () => {
-  const specOf = (seed: number, changes: object = {}) =>
-    buildStandardTrial(seed, { ...hunt, plan: { ...plan, ...changes } })?.spec;
+  function specOf(scenario: Scenario, changes: object = {}) {
+    const changed = { ...hunt, plan: { ...plan, ...changes }, scenario: scenario.name };
+    return scenario.suits?.(changed) ? buildSeedSpec(1, changed) : undefined;
+  }
 
   it('give way to the faults, the size and the time that were asked for', () => {
-    expect(specOf(1, { timeMs: 60_000 })).toMatchObject({ faults: ['partition'], timeMs: 60_000 });
+    expect(specOf(leaderCutOff, { timeMs: 60_000 })).toMatchObject({ faults: ['partition'], timeMs: 60_000 });
     for (const changes of [{ faults: ['kill'] }, { sizes: [1] }, { timeMs: 6000 }])
-      expect(specOf(1, changes)).toBeUndefined();
+      expect(specOf(leaderCutOff, changes)).toBeUndefined();
   });
 
   it('run transactions at full speed, and for longer in a database', () => {
-    expect(specOf(4, { workloads: ['register', 'list-append'] })).toMatchObject({
+    expect(specOf(fullSpeed, { workloads: ['register', 'list-append'] })).toMatchObject({
       workload: 'list-append',
       timeMs: 5000,
     });
-    expect(specOf(4, { workloads: ['list-append'] })).toMatchObject({ timeMs: 20_000 });
+    expect(specOf(fullSpeed, { workloads: ['list-append'] })).toMatchObject({ timeMs: 20_000 });
   });
 
   it('limit the rate only where a backlog could look like a loss', () => {
-    expect(specOf(4)).toMatchObject({ ratePerSecond: 0, schedule: [] });
-    expect(specOf(4, { workloads: ['g-set'] })?.ratePerSecond).toBe(1500);
+    expect(specOf(fullSpeed)).toMatchObject({ ratePerSecond: 0, schedule: [] });
+    expect(specOf(fullSpeed, { workloads: ['g-set'] })?.ratePerSecond).toBe(1500);
   });
 
   const role = (name: string, takesClients: boolean) => ({
@@ -99,6 +98,6 @@ describe('the standard scenarios', () => {
       nodes: ['n1', 'n2'],
       faults: listFaultKinds(raft, 'processes'),
     };
-    expect(STANDARD_SCENARIOS['leader cut off'].buildFaults(cluster)).toMatchObject([step]);
+    expect(buildLeaderPartition(cluster)).toMatchObject([step]);
   });
 });

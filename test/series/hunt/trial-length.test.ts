@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { estimateMainPhaseMs } from '../../../series/hunt/processes/trial-length.ts';
+import { estimateMainPhaseMs } from '../../../series/hunt/search/trial-length.ts';
 import { parseSpec } from '../../../trial/spec/spec.ts';
 
 it('plans time for the final watches of each node, so that they do not make a trial overdue', () => {

@@ -4,9 +4,10 @@ import { afterEach, beforeEach, vi } from 'vitest';
 import { expecting } from '../../../history/gaps/gap.ts';
 import { because } from '../../../history/reasons/reason.ts';
 import { createCutoffSignal } from '../../../series/hunt/budget.ts';
-import { buildSeedSpec, type Hunt } from '../../../series/hunt/hunt.ts';
+import type { Hunt } from '../../../series/hunt/hunt.ts';
 import { HuntTally } from '../../../series/hunt/hunt-tally.ts';
 import type { SeedExecutor } from '../../../series/hunt/seed-executor.ts';
+import { buildSeedSpec } from '../../../series/hunt/seed-spec.ts';
 import { runSeeds } from '../../../series/hunt/seeds.ts';
 import { summarizeWithoutVerdict } from '../../../series/summary.ts';
 

@@ -1,11 +1,11 @@
 import { expect, it, vi } from 'vitest';
 import { CORRECT_RULES } from '../../../cluster/raft/rules.ts';
 import { CORRECT_REPLICA_RULES } from '../../../cluster/replica/rules.ts';
-import { buildScenarioSpec } from '../../../series/hunt/scenario-spec.ts';
 import { createSingleTrialOptions } from '../../../series/runner.ts';
 import { simulateTrial } from '../../../trial/simulate.ts';
 import { seriesLength } from '../../series-length.ts';
 import { sharedRunner } from '../shared-runner.ts';
+import { buildScenarioSpec } from './specs.ts';
 
 // This process has no bug catalogue, only the correct rules.
 vi.mock('../../../cluster/bugs/catalogue.ts', () => ({

@@ -1,7 +1,8 @@
 import { readFileSync } from 'node:fs';
 import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import { buildSeedSpec, createHostedHunt } from '../../../series/hunt/hunt.ts';
+import { createHostedHunt } from '../../../series/hunt/planning/hosted.ts';
+import { buildSeedSpec } from '../../../series/hunt/seed-spec.ts';
 import { type NightlyPlan, planNightlyRun, selectShard } from '../../../series/nightly/plan.ts';
 import { parseConfig } from '../../../trial/project/config-file.ts';
 import { namedSystem } from '../../../trial/spec/definitions.ts';

@@ -6,10 +6,10 @@ import { z } from 'zod';
 import { expecting } from '../../../history/gaps/gap.ts';
 import { because } from '../../../history/reasons/reason.ts';
 import { CRASH_VARIANTS, SITE_CHARACTERS_MAX, SITES_MAX } from '../../../nemesis/crash-sites/counts.ts';
-import { createHostedHunt } from '../../../series/hunt/hunt.ts';
-import { NOTHING_LEARNED } from '../../../series/hunt/servers/learned.ts';
+import { createHostedHunt } from '../../../series/hunt/planning/hosted.ts';
+import { NOTHING_LEARNED } from '../../../series/hunt/search/learned.ts';
 import { OfferBoard } from '../../../series/queue/board.ts';
-import { acceptHunt, batchJobSchema, parseBatchResult, runBatch } from '../../../series/queue/hunt.ts';
+import { acceptHunt, batchJobSchema, parseBatchResult, runBatch, scenariosOf } from '../../../series/queue/hunt.ts';
 import { computeCodeIdentity, whyIncompatible } from '../../../series/queue/identity.ts';
 import { BYTES_MAX, decodePayload, encodePayload } from '../../../series/queue/payload.ts';
 import { summarizeWithoutVerdict } from '../../../series/summary.ts';
@@ -66,7 +66,7 @@ it('an offer cannot make a worker load a file or run a program', () => {
         kind: 'hunt',
         hunted,
         bugs: [],
-        scenarios: { kind: 'hosted', world: 'simulator', timeMs: 100 },
+        scenarios: scenariosOf(createHostedHunt({}, [], 100)),
         stopAtFind: true,
       },
       project,

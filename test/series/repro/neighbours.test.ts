@@ -1,24 +1,25 @@
 import * as fc from 'fast-check';
 import { expect, it } from 'vitest';
-import { buildProgramSpec, defaultProgramTimeMs } from '../../../series/hunt/programs/seed-spec.ts';
-import { buildScenarioSpec } from '../../../series/hunt/scenario-spec.ts';
 import { buildNeighbourSpec, findRecordedFailoverMs, fitSpecToFailover } from '../../../series/repro/neighbours.ts';
 import { BUILT_IN_DEFINITIONS, withProgram } from '../../../trial/spec/definitions.ts';
 import type { CompleteSpec } from '../../../trial/spec/schema.ts';
 import { parseSpec } from '../../../trial/spec/spec.ts';
+import { buildProgramSpec, buildScenarioSpec } from '../hunt/specs.ts';
 
 const seeds = fc.nat(1_000_000);
 const timeouts = fc.integer({ min: 100, max: 1000 });
 
 function drawnFor(seed: number, electionMs: number): CompleteSpec {
   const definitions = withProgram(BUILT_IN_DEFINITIONS, './raft', ['/bin/true']);
-  const plan = { workload: 'lin-kv', sizes: [3], faults: ['partition', 'pause'], electionMs, leftOut: {} };
-  return buildProgramSpec(
-    seed,
-    { system: 'maelstrom', options: { node: './raft' }, definitions },
-    plan,
-    defaultProgramTimeMs(plan),
-  );
+  const plan = {
+    workloads: ['lin-kv'],
+    timeMs: null,
+    sizes: [3],
+    faults: ['partition', 'pause'],
+    electionMs,
+    leftOut: {},
+  };
+  return buildProgramSpec(seed, { system: 'maelstrom', options: { node: './raft' }, definitions }, plan);
 }
 
 const chaseOf = ({ schedule }: CompleteSpec) => schedule.find(({ kind }) => kind === 'chase');

@@ -1,5 +1,4 @@
 import { beforeAll, describe, expect, it } from 'vitest';
-import { buildScenarioSpec } from '../../../series/hunt/scenario-spec.ts';
 import { shrinkSpec } from '../../../series/shrink/shrink.ts';
 import type { TrialSize } from '../../../series/shrink/size.ts';
 import { describeFailingRun } from '../../../series/shrink/steps/step.ts';
@@ -8,6 +7,7 @@ import { type SimulatedTrial, simulateTrial } from '../../../trial/simulate.ts';
 import type { CompleteSpec } from '../../../trial/spec/schema.ts';
 import { parseSpec } from '../../../trial/spec/spec.ts';
 import { isSameOracle, type Oracle, oracleOf } from '../../../trial/verdict/oracle.ts';
+import { buildScenarioSpec } from '../hunt/specs.ts';
 import { createScriptedRunner } from '../scripted-results.ts';
 import { sharedRunner } from '../shared-runner.ts';
 

@@ -1,7 +1,7 @@
 import { fileURLToPath } from 'node:url';
 import { expect, it } from 'vitest';
 import { MS } from '../../../history/time-units.ts';
-import { drawReplicaExamination } from '../../../series/hunt/scenarios/examination.ts';
+import { drawReplicaExamination } from '../../../series/hunt/draw/examination.ts';
 import { freezeRun } from '../../../series/observed/freeze.ts';
 import { withRecordedFaults } from '../../../series/repro/rerun-spec.ts';
 import { buildAimedScript } from '../../../series/shrink/servers/build-script.ts';

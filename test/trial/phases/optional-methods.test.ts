@@ -3,7 +3,7 @@
 import { expect, it } from 'vitest';
 import type { Json } from '../../../history/operation.ts';
 import { because } from '../../../history/reasons/reason.ts';
-import { planHunt } from '../../../series/hunt/processes/plan.ts';
+import { planHunt } from '../../../series/hunt/planning/plan.ts';
 import type { Runner } from '../../../series/runner.ts';
 import { summarizeWithoutVerdict } from '../../../series/summary.ts';
 import { Tally } from '../../../series/tally.ts';

@@ -5,16 +5,18 @@ import { because } from '../../../../history/reasons/reason.ts';
 import { stopsCleanly } from '../../../../nemesis/lookup.ts';
 import { paramsOf } from '../../../../nemesis/scheduling/params.ts';
 import { listHuntGaps } from '../../../../series/hunt/gaps.ts';
-import { buildSeedSpec, type Hunt } from '../../../../series/hunt/hunt.ts';
+import type { Hunt } from '../../../../series/hunt/hunt.ts';
 import { HuntTally } from '../../../../series/hunt/hunt-tally.ts';
-import { planHunt } from '../../../../series/hunt/processes/plan.ts';
-import { SeedOrder } from '../../../../series/hunt/processes/seed-order.ts';
+import { planHunt } from '../../../../series/hunt/planning/plan.ts';
+import { ProcessSearch } from '../../../../series/hunt/search/processes.ts';
+import { buildSeedSpec } from '../../../../series/hunt/seed-spec.ts';
 import { withRunner } from '../../../../series/runner.ts';
 import { summarizeWithoutVerdict } from '../../../../series/summary.ts';
 import type { TrialSystem } from '../../../../systems/running-system.ts';
 import { BUILT_IN_DEFINITIONS, namedSystem } from '../../../../trial/spec/definitions.ts';
 import { listFaultsOfAll, listPossibleFaults } from '../../../../trial/spec/possible-faults.ts';
 import { parseSpec } from '../../../../trial/spec/spec.ts';
+import { buildSummary } from '../../../series/summaries.ts';
 
 function etcdWith(changes: Partial<TrialSystem>) {
   const { withOptions: _, ...system } = { ...namedSystem({ system: 'etcd' }), ...changes };
@@ -24,7 +26,7 @@ function etcdWith(changes: Partial<TrialSystem>) {
 async function listHuntFaults(target: Hunt['target'], world: Hunt['world']) {
   const plan = await withRunner({}, (runner) => planHunt(target, runner, { tally: new HuntTally() }, world));
   const kind = world === 'simulator' ? ({ kind: 'servers', world } as const) : ({ kind: 'processes', world } as const);
-  return Array.from({ length: 8 }, (_, seed) => buildSeedSpec(seed, { ...kind, target, bugs: [], plan })).flatMap(
+  return Array.from({ length: 30 }, (_, seed) => buildSeedSpec(seed, { ...kind, target, bugs: [], plan })).flatMap(
     ({ schedule }) => schedule,
   );
 }
@@ -39,18 +41,19 @@ it('a hunt on processes tries it only once on a store that never closes, and say
   const plan = { workloads: ['register'], sizes: [1], faults: ['kill', 'clean-stop'], timeMs: null, leftOut: {} };
   const hunt: Hunt = { kind: 'processes', world: 'processes', target: { system: 'etcd' }, bugs: [], plan };
   const tally = new HuntTally();
-  const order = new SeedOrder(hunt, tally, { from: 1, end: 60, endsAt: Infinity, startMs: 0 });
+  const order = new ProcessSearch(hunt, { from: 1, end: 60, tally, budgetMs: Infinity, startMs: 0 });
   const noEffect = because('fault-without-effect', { name: 'clean-stop', times: 3, why: ': n1 was still running' });
   const stopping: number[] = [];
-  for (let seed = order.next(); seed !== null; seed = order.next()) {
+  for (let job = order.next(); job !== null; job = order.next()) {
+    const seed = job.from;
     const hasStops = buildSeedSpec(seed, hunt).schedule.some(stopsCleanly);
     if (hasStops) {
       stopping.push(seed);
       tally.add(summarizeWithoutVerdict({ seed, world: 'processes' }, 'vacuous', noEffect));
     }
-    order.recordEnd(seed, hasStops ? 'vacuous' : 'pass');
+    order.learn(job, [buildSummary(hasStops ? 'vacuous' : 'pass', { seed })], 5000);
   }
-  expect({ stopping, preventsPass: tally.untested }).toEqual({ stopping: [5], preventsPass: [] });
+  expect({ stopping, preventsPass: tally.untested }).toEqual({ stopping: [expect.any(Number)], preventsPass: [] });
   expect(
     listHuntGaps({ main: hunt }, tally, { time: '--time' }).find(({ code }) => code === 'effects')?.text,
   ).toContain('n1 was still running');

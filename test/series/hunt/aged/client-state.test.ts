@@ -1,9 +1,9 @@
 import { expect, it } from 'vitest';
 import { crashesClients } from '../../../../nemesis/scheduling/moments.ts';
 import { retryWithSurvivingClients } from '../../../../series/hunt/aged/client-state.ts';
-import { buildSeedSpec } from '../../../../series/hunt/hunt.ts';
 import { HuntTally } from '../../../../series/hunt/hunt-tally.ts';
 import { createLocalExecutor } from '../../../../series/hunt/seed-executor.ts';
+import { buildSeedSpec } from '../../../../series/hunt/seed-spec.ts';
 import { runSeeds } from '../../../../series/hunt/seeds.ts';
 import type { TrialSummary } from '../../../../series/summary.ts';
 import { buildSummary, scriptRunner } from '../../summaries.ts';

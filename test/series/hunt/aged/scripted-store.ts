@@ -3,9 +3,9 @@
 import type { SeenChange } from '../../../../nemesis/scheduling/moments.ts';
 import { describeAgedStore, planStage } from '../../../../series/hunt/aged/plans.ts';
 import { listStepTimes } from '../../../../series/hunt/aged/steps.ts';
-import { buildSeedSpec, type Hunt } from '../../../../series/hunt/hunt.ts';
-import type { SeedBatch } from '../../../../series/hunt/seed-executor.ts';
-import { hasBranches } from '../../../../series/hunt/servers/seed-spec.ts';
+import type { Hunt } from '../../../../series/hunt/hunt.ts';
+import type { SeedBatch } from '../../../../series/hunt/seed-spec.ts';
+import { buildSeedSpec } from '../../../../series/hunt/seed-spec.ts';
 import type { TrialSummary } from '../../../../series/summary.ts';
 import { buildSummary } from '../../summaries.ts';
 
@@ -14,9 +14,9 @@ export const SITES = ['write log', 'create draft', 'write draft after create', '
 const plan = { workloads: ['register'], sizes: [3], faults: ['kill'], timeMs: null, leftOut: {} };
 export const HUNT = { kind: 'servers', world: 'simulator', target: { system: 'etcd' }, bugs: [], plan } satisfies Hunt;
 
-export function passJob({ from: seed, branch }: SeedBatch, hunt: typeof HUNT = HUNT): TrialSummary {
+export function passJob({ from: seed, branch }: SeedBatch, hunt: Hunt = HUNT): TrialSummary {
   const pass = buildSummary('pass', { seed, world: 'simulator', ok: 1e6, tested: ['register', 'kill'] });
-  if (!hasBranches(seed, hunt)) return pass;
+  if (branch === undefined && hunt.scenario === undefined) return pass;
   const steps = branch ?? planStage(describeAgedStore(buildSeedSpec(seed, hunt), plan.faults), 0);
   const times = listStepTimes(steps);
   const changes = steps.slice(0, -1).flatMap(({ action, nodes: [node = ''] }, index): SeenChange[] => {

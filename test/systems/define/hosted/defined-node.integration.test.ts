@@ -2,7 +2,6 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { afterAll, describe, expect, it } from 'vitest';
-import { buildScenarioSpec } from '../../../../series/hunt/scenario-spec.ts';
 import { shrinkSpec } from '../../../../series/shrink/shrink.ts';
 import type { TrialSummary } from '../../../../series/summary.ts';
 import { simulateTrial } from '../../../../trial/simulate.ts';
@@ -11,6 +10,7 @@ import { startSystem } from '../../../../trial/start-system.ts';
 import type { Oracle } from '../../../../trial/verdict/oracle.ts';
 import { ordealInProcess } from '../../../cli/in-process.ts';
 import { addFile, own, ownSpec } from '../../../own-definitions.ts';
+import { buildScenarioSpec } from '../../../series/hunt/specs.ts';
 import { sharedRunner } from '../../../series/shared-runner.ts';
 import { createRecordingObserver, SECOND } from '../../../world/simulator/stub-replica.ts';
 

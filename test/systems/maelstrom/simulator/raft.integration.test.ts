@@ -5,11 +5,11 @@ import { trial } from '../../../../library/trial.ts';
 import { describeTrialVerdict } from '../../../../reports/trial/sentence/verdict.ts';
 import { trialOfHistory } from '../../../../reports/trial/trial-data.ts';
 import { quoteForPosixShell } from '../../../../runtime/shell-quoting.ts';
-import { buildProgramSpec, defaultProgramTimeMs } from '../../../../series/hunt/programs/seed-spec.ts';
 import { simulateTrial } from '../../../../trial/simulate.ts';
 import { ordealInProcess } from '../../../cli/in-process.ts';
 import { lacks, lacksPtrace } from '../../../needs.ts';
 import { addFile, own } from '../../../own-definitions.ts';
+import { buildProgramSpec } from '../../../series/hunt/specs.ts';
 import { seriesLength } from '../../../series-length.ts';
 import { writeRaft } from './mistakes.ts';
 import { createTemporaryFolder, writeScript } from './simulation.ts';
@@ -30,14 +30,11 @@ async function findInSeeds(mistake: string, faults: string[], firstSeed: number,
   const node = writeRaft('go', folder, mistake);
   await addFile('node', node);
   const target = { system: 'maelstrom', options: { node, ...options }, ...own };
-  const plan = { workload: 'lin-kv', sizes: [3], faults, electionMs: 170, leftOut: {} };
+  const plan = { workloads: ['lin-kv'], timeMs: null, sizes: [3], faults, electionMs: 170, leftOut: {} };
   for (let seed = firstSeed; seed < firstSeed + 60; seed++) {
-    const { verdict, recording } = await simulateTrial(
-      buildProgramSpec(seed, target, plan, defaultProgramTimeMs(plan)),
-      {
-        details: false,
-      },
-    );
+    const { verdict, recording } = await simulateTrial(buildProgramSpec(seed, target, plan), {
+      details: false,
+    });
     if (verdict.outcome === 'violation')
       return { verdict, sentence: describeTrialVerdict(trialOfHistory('', recording.operations, verdict, {}, [])) };
   }

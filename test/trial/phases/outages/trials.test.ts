@@ -2,10 +2,10 @@ import { fileURLToPath } from 'node:url';
 import { describe, expect, it } from 'vitest';
 import { MS } from '../../../../history/time-units.ts';
 import { simulateUnrecorded } from '../../../../series/executors/unrecorded-run.ts';
-import { buildScenarioSpec } from '../../../../series/hunt/scenario-spec.ts';
 import { findNeededFaults } from '../../../../series/shrink/blame/experiment.ts';
 import { judgeRerun } from '../../../../series/shrink/simulated-test.ts';
 import { addFile, ownSpec } from '../../../own-definitions.ts';
+import { buildScenarioSpec } from '../../../series/hunt/specs.ts';
 import { simulateAfterPreflight } from '../../with-preflight.ts';
 
 const system = fileURLToPath(new URL('../../stores/fixed-leader.mjs', import.meta.url));

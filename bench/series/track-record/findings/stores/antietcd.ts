@@ -45,7 +45,7 @@ export const ANTIETCD_FINDINGS: readonly FindingRow[] = [
     name: 'antietcd-dirty-range',
     store,
     finding: 'a range read returns a write that is then discarded',
-    hunt: { scenario: 'straggler', workload: 'set', seed: 2, anomalies: ['seen-then-gone'] },
+    hunt: { scenario: 'race', workload: 'set', seed: 2, anomalies: ['seen-then-gone'] },
     byHand: {
       command: ['node', 'by-hand.mjs', 'dirty-range'],
       pattern: /finds d\/x = new\n[\s\S]*reads d\/ and finds nothing/,

@@ -8,7 +8,7 @@ export const DUCKDB_FINDINGS: readonly FindingRow[] = [
     store,
     finding: 'does not open after a power cut that follows two checkpoints',
     hunt: {
-      scenario: 'compactions',
+      scenario: 'crashes',
       set: ['calls=serial', 'checkpoints=frequent', 'threads=one'],
       anomalies: ['crash'],
       message: /WAL checkpoint iteration does not match/,

@@ -13,7 +13,7 @@ export const LADYBUG_FINDINGS: readonly FindingRow[] = [
     store,
     finding: 'wrong values after a power cut during a checkpoint',
     hunt: {
-      scenario: 'compactions',
+      scenario: 'crashes',
       seed: 12,
       set: ['calls=serial', 'checkpoints=frequent'],
       anomalies: ['unreadable', 'never-written', ...LOST_WRITE_ANOMALIES],

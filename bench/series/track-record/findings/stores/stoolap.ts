@@ -16,7 +16,7 @@ export const STOOLAP_FINDINGS: readonly FindingRow[] = [
     store,
     finding: 'a kill during a checkpoint loses committed rows',
     hunt: {
-      scenario: 'short-timers',
+      scenario: 'timers',
       seed: 5,
       set: SERIAL_CALLS,
       anomalies: LOST_WRITE_ANOMALIES,
@@ -75,7 +75,7 @@ export const STOOLAP_FINDINGS: readonly FindingRow[] = [
     store,
     finding: 'a snapshot changes if it begins during a commit',
     hunt: {
-      scenario: 'variety',
+      scenario: 'mixed',
       seed: 2,
       workload: 'rw-register',
       faults: 'pause,late-request',

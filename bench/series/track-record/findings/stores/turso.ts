@@ -8,7 +8,7 @@ export const TURSO_FINDINGS: readonly FindingRow[] = [
     store,
     finding: 'in MVCC mode, does not open after a kill during a checkpoint',
     hunt: {
-      scenario: 'compactions',
+      scenario: 'crashes',
       seed: 5,
       set: ['journal=mvcc'],
       anomalies: ['crash'],

@@ -25,7 +25,7 @@ export const ZOOKEEPER_FINDINGS: readonly FindingRow[] = [
     store,
     finding: 'a kill and a later power cut leave a gap in the log',
     hunt: {
-      scenario: 'large-value-rounds',
+      scenario: 'long-log',
       seed: 14,
       anomalies: ['crash'],
       message: /Committed proposal cached out of order|CRC check failed/,

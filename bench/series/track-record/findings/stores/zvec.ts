@@ -41,7 +41,7 @@ export const ZVEC_FINDINGS: readonly FindingRow[] = [
     store,
     finding: 'a kill during a flush deletes the documents that it flushes',
     hunt: {
-      scenario: 'compactions',
+      scenario: 'crashes',
       faults: 'kill,compact',
       anomalies: LOST_WRITE_ANOMALIES,
       message: /needs a kill .* compaction/,
@@ -56,7 +56,7 @@ export const ZVEC_FINDINGS: readonly FindingRow[] = [
     name: 'zvec-manifest',
     store,
     finding: 'does not open after a crash that leaves an empty manifest',
-    hunt: { scenario: 'compactions', anomalies: ['crash'], message: /recovery delete store failed/ },
+    hunt: { scenario: 'crashes', anomalies: ['crash'], message: /recovery delete store failed/ },
     byHand: {
       command: ['node', 'by-hand-flush.mjs', 'power-cut'],
       needs: EXT4_IMAGE,

@@ -1,0 +1,41 @@
+/** Plain hunts do without this scenario, because sound stores such as etcd do not survive it. */
+
+/** A trial crashes the first start after so many successive calls, and the next turn goes on from there. */
+const CALLS_PER_TRIAL = 12;
+const TURNS = 8;
+const AFTER_ALL_CALLS = 1_000_000;
+
+const listCrashKinds = (hunt: Hunt): Fault[] => listFaults(hunt).filter(crashesAbruptly);
+
+export const firstStart: Scenario = {
+  name: 'first-start',
+  happens: 'a single node is crashed after each change of a file in its very first start, and must then start again',
+  finds: 'a setup that is not safe in a crash, or never synced',
+  needs: 'one simulated server without `prepare`, kills or power cuts, and no --time',
+  suits: (hunt) => mayWaitForSites(hunt) && namedSystem(hunt.target).setsItselfUp === true,
+  draw: (turn) =>
+    drawSpec(turn, {
+      load: CRASH_LOAD,
+      faults(context) {
+        const kinds = listCrashKinds(turn.hunt);
+        const crashAfter = (kind: Fault, count: number): ScheduledFault =>
+          withCrashPoint(drawCrash(context.faultFree, [kind], count), {
+            firstStart: true,
+            choose: 'new',
+            when: 'after',
+            count,
+            limitNs: 60 * SECOND,
+          });
+        const first = 1 + (turn.number % TURNS) * CALLS_PER_TRIAL;
+        const counts = Array.from({ length: CALLS_PER_TRIAL }, (_, offset) => first + offset);
+        const series = crashSeries({ crashes: 3, choose: 'frequent', waitMs: 1000 })(context);
+        const schedule = [
+          ...counts.flatMap((count) => kinds.map((kind) => crashAfter(kind, count))),
+          // This leaves the files of a whole first start unsynced, for the power cuts that follow.
+          ...kinds.filter(crashesOnly).map((kind) => crashAfter(kind, AFTER_ALL_CALLS)),
+          ...series.schedule,
+        ];
+        return { ...series, schedule };
+      },
+    }),
+};
