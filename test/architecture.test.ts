@@ -137,6 +137,8 @@ const listFaultUsers = (): [path: string, code: string][] =>
 
 /** Where the name of a fault means something else. */
 const HOMONYMS: readonly (readonly [words: readonly string[], paths: RegExp])[] = [
+  // A name of a scenario.
+  [['clean-stop'], /scenarios\/clean-stops/],
   // A kind of I/O event.
   [['kill'], /\/io\/|log\/(filter|io-entries)|debug\/server-event/],
   // Groups of the simulator's settings.

@@ -167,7 +167,7 @@ function commandOf(attempt: Attempt): string[] {
       const isCheap = description === 'defineNode' && attempt.world !== 'processes';
       const seeds = trials * patience * (isCheap ? 4 : 1);
       const shrink = attempt.switches.includes('shrink') ? [] : ['--no-shrink'];
-      const classics = attempt.switches.includes('classics') && { time: null };
+      const classics = attempt.switches.includes('classics') && { time: null, seed: 1 + (seed % 5) };
       // With more seeds, a hunt of servers would simulate them, and such a case means processes.
       const huntWorld = seeds < SIMULATED_SERVERS_MIN.seeds || isCheap ? world : world || usualWorld;
       return [

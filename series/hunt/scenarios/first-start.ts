@@ -1,5 +1,17 @@
 /** Plain hunts do without this scenario, because sound stores such as etcd do not survive it. */
 
+import { SECOND } from '../../../history/time-units.ts';
+import { withCrashPoint } from '../../../nemesis/crash-point.ts';
+import type { Fault } from '../../../nemesis/fault.ts';
+import { crashesAbruptly, crashesOnly } from '../../../nemesis/lookup.ts';
+import type { ScheduledFault } from '../../../nemesis/scheduling/schedule.ts';
+import { namedSystem } from '../../../trial/spec/definitions.ts';
+import { CRASH_LOAD, crashSeries, drawCrash } from '../crashes/series.ts';
+import { drawSpec, listFaults } from '../draw/spec.ts';
+import type { Hunt } from '../hunt.ts';
+import type { Scenario } from './scenario.ts';
+import { mayWaitForSites } from './scenario.ts';
+
 /** A trial crashes the first start after so many successive calls, and the next turn goes on from there. */
 const CALLS_PER_TRIAL = 12;
 const TURNS = 8;

@@ -10,6 +10,7 @@ import { aged } from './aged.ts';
 import { chased } from './chased.ts';
 import { cleanStops } from './clean-stops.ts';
 import { crashes } from './crashes.ts';
+import { firstStart } from './first-start.ts';
 import { fullSpeed } from './full-speed.ts';
 import { changes, installs, lagging, lateSnapshots, messageTypes, retries } from './hosted.ts';
 import { largeValues } from './large-values.ts';
@@ -115,6 +116,9 @@ const rotations = new WeakMap<Hunt, readonly Slot[]>();
  */
 function buildRotation(hunt: Hunt): Slot[] {
   const rows = listSuitableRows(hunt).filter(({ share }) => share !== BY_NAME);
+  // A hunt of only a few seeds on processes gets the standard scenarios, and first those with faults.
+  const rankOnProcesses = ({ scenario, occurrence }: Pick<Slot, 'scenario' | 'occurrence'>): number =>
+    hunt.kind === 'processes' && scenario.standardName && occurrence === 0 ? (scenario === fullSpeed ? 1 : 2) : 0;
   let dealt = 0;
   return rows
     .flatMap((row, rank) =>
@@ -124,7 +128,7 @@ function buildRotation(hunt: Hunt): Slot[] {
         place: (occurrence + (rank + 1) / (rows.length + 1)) / row.share,
       })),
     )
-    .sort((a, b) => a.place - b.place)
+    .sort((a, b) => rankOnProcesses(b) - rankOnProcesses(a) || a.place - b.place)
     .map((slot) => ({ ...slot, workloadNumber: slot.share === 1 || variesWorkload(slot.occurrence) ? dealt++ : null }));
 }
 
