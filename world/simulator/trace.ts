@@ -91,12 +91,6 @@ export function digestOfText(text: string): number {
   return hash;
 }
 
-export function digestOfBytes(bytes: Uint8Array): number {
-  let hash = FNV_OFFSET_BASIS | 0;
-  for (let i = 0; i < bytes.length; i++) hash = Math.imul(hash ^ (bytes[i] as number), FNV_PRIME);
-  return hash;
-}
-
 const digests = new Map<string, number>();
 
 /** Memoized `digestOfText`, for the few names that recur (frame types, fields). */

@@ -49,6 +49,7 @@ export const SUBJECTS = [
   'io',
   'refusal',
   'closing',
+  'routine-site',
 ] as const;
 
 /** Network records from the tracer, and to it. servers/network/records.ts has their fields. */

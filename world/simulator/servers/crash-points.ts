@@ -21,7 +21,7 @@ export interface CrashPointPlan {
   readonly clock: Clock;
   /** In the order of their machines. */
   readonly nodes: readonly NodeId[];
-  /** Whether each call at a site ends the program's step. */
+  /** Whether a call at a site ends the program's step, until the site is routine (node/changes.ts). */
   readonly endsStepAtSites?: boolean | undefined;
   /** Sends the record to all running programs of the node, before they run again. */
   readonly sendRecord: (record: StepRecord) => void;

@@ -4,11 +4,11 @@
  * print need not change a trace.
  */
 
+import { crc32 } from 'node:zlib';
 import type { Clock } from '../../world.ts';
 import { EventHeap } from '../heap.ts';
 import type { EmittedRecord } from '../programs/records.ts';
 import {
-  digestOfBytes,
   digestOfData,
   digestOfName,
   digestOfText,
@@ -74,7 +74,7 @@ export class ServerTimeline implements Clock {
 
   traceRecord(node: number, record: EmittedRecord): void {
     const { subject, kind, atNs, values, data } = record;
-    let digest = digestOfName(subject) ^ digestOfBytes(data);
+    let digest = digestOfName(subject) ^ (data.length === 0 ? 0 : crc32(data));
     for (const value of [kind, atNs, ...values]) digest = Math.imul(digest ^ digestOfData(value), FNV_PRIME);
     this.traceEvent(EVENT.sent, node, this.#trace === undefined ? '' : formatRecord(record), digest);
   }

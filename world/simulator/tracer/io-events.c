@@ -80,15 +80,26 @@ void record_process_end(const struct process *process, int status) {
     emit_record((struct record){SUBJECT_IO, IO_CRASHED, 0, .values = {process->id, WTERMSIG(status)}});
 }
 
-/* Go keeps frame pointers. On both processors, one points to the caller's, which the return address follows. */
+/*
+ * Go keeps frame pointers. On both processors, one points to the caller's, which the return address follows. Most
+ * frames lie in the same page as the one before, so pages are read whole.
+ */
 static void emit_go_stack(const struct thread *thread) {
-  uint64_t addresses[STACK_FRAMES_MAX];
+  uint64_t addresses[STACK_FRAMES_MAX], window = 0;
   struct {
     uint64_t caller, return_address;
   } frame = {frame_pointer(&thread->registers), 0};
-  size_t count = 0;
-  while (count < STACK_FRAMES_MAX && read_memory(thread, frame.caller, &frame, sizeof frame))
+  char bytes[PAGE_BYTES];
+  size_t count = 0, length = 0;
+  while (count < STACK_FRAMES_MAX) {
+    if (frame.caller < window || frame.caller - window >= length || length - (frame.caller - window) < sizeof frame) {
+      window = frame.caller;
+      length = MAX(PAGE_BYTES - window % PAGE_BYTES, sizeof frame);
+      if (!read_memory(thread, window, bytes, length)) break;
+    }
+    memcpy(&frame, bytes + (frame.caller - window), sizeof frame);
     addresses[count++] = frame.return_address;
+  }
   struct record record = {SUBJECT_IO, IO_STACK, count * sizeof *addresses, .values = {thread->process->id}};
   emit_with_data(record, addresses);
 }

@@ -25,6 +25,8 @@ static record_handler *const RECORD_HANDLERS[] = {
     [SUBJECT_IO] = on_io_record,
     // That it must get SIGTERM
     [SUBJECT_CLOSING] = on_closing_record,
+    // That a crash site need no longer end the step
+    [SUBJECT_ROUTINE_SITE] = on_routine_site_record,
 };
 
 /* Adds a record to the reply. Returns where the caller must write its data, which is valid until the next record. */

@@ -5,9 +5,10 @@
  * A trial holds its nodes whether or not it crashes them. So it runs like each of its branches, up to their crashes.
  */
 
-import { isSendSite } from '../../../../history/crash-sites.ts';
+import { isSendSite, isServiceSite } from '../../../../history/crash-sites.ts';
 import { MS } from '../../../../history/time-units.ts';
 import type { Clock, DistinctChange } from '../../../world.ts';
+import type { StepRecord } from '../../programs/records.ts';
 
 /** Longer than a message usually takes, and far shorter than any timeout. */
 const HOLD_NS = 10 * MS;
@@ -17,6 +18,7 @@ const CHANGES_PER_START_MAX = 200;
 
 interface ChangingMachine {
   setPaused(isPaused: boolean): void;
+  broadcastRecord(record: StepRecord): void;
   readonly disk: { readonly unsyncedFileCount: number };
 }
 
@@ -40,6 +42,9 @@ export class NodeChanges {
     if (this.#cancelHold !== null || this.#seen.has(key) || this.#seen.size >= CHANGES_PER_START_MAX) return;
     this.#seen.add(key);
     this.#machine.setPaused(true);
+    // Ending a step at each later call there would almost double the steps of a store that only takes writes.
+    if (isServiceSite(site))
+      this.#machine.broadcastRecord({ subject: 'routine-site', kind: 0, values: [], data: Buffer.from(site) });
     this.#cancelHold = this.#clock.after(HOLD_NS, () => {
       this.#onChange({ site, unsyncedFiles });
       this.#cancelHold = null;

@@ -37,6 +37,7 @@ struct fd_copy get_fd_copy(struct process *process, int descriptor) {
   copy->inode = status.st_ino;
   bool is_stream = copy->type == ANON_INODE_TYPE || copy->type == S_IFIFO || copy->type == S_IFSOCK;
   copy->kind = is_random ? RANDOM_DEVICE : is_stream ? STREAM : PLAIN_FILE;
+  if (copy->type == S_IFREG && status.st_dev == memfd_device) copy->kind = MEMORY_FILE;
   // A proxy is an eventfd that the program got in place of a timerfd or a signalfd.
   copy->proxy = copy->type == ANON_INODE_TYPE ? find_proxy(process, descriptor) : NULL;
   copy->socket = copy->type == S_IFSOCK ? find_socket_by_inode(copy->inode) : NULL;

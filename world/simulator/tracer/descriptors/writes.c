@@ -87,7 +87,7 @@ void on_write(struct thread *thread) {
   bool needs_file = call_number(thread) == SYS_pwrite64 || call_number(thread) == SYS_pwritev;
   if (descriptor == STDERR_FILENO || (is_pipe && copy.inode == program->stderr_inode)) on_stderr_write(thread);
   else if (is_pipe && copy.inode == program->stdout_inode) on_stdout_write(thread);
-  else if (copy.type == S_IFREG) on_file_write(thread, copy.descriptor);
+  else if (copy.type == S_IFREG && copy.kind != MEMORY_FILE) on_file_write(thread, copy.descriptor);
   else if (!needs_file) on_stream_write(thread);
 }
 

@@ -32,7 +32,7 @@ static bool load_file(int copy, struct open_file *file) {
 
 static bool find_file(struct thread *thread, int descriptor, struct open_file *file) {
   struct fd_copy copy = get_fd_copy(thread->process, descriptor);
-  return copy.type == S_IFREG && load_file(copy.descriptor, file);
+  return copy.type == S_IFREG && copy.kind != MEMORY_FILE && load_file(copy.descriptor, file);
 }
 
 /* Whether a write up to `end` needs new blocks. Our fallocate leaves holes, so all holes count as allocated. */

@@ -35,7 +35,7 @@ struct crash_point {
 
 /* The site of the call in progress. No other thread runs between the checks before and after a call. */
 static char current_site[SITE_NAME_BYTES];
-/* Each call at a site ends the step, so that the simulator sees the files as that call has left them. */
+/* A call at a site that is not routine ends the step, so that the simulator sees the files as it has left them. */
 static bool ends_step_at_sites;
 bool is_step_over;
 
@@ -98,7 +98,7 @@ static void emit_report(enum crash_report kind, const char *path, int peer) {
 
 static void report_site(void) {
   emit_report(CRASH_REPORT_SITE, current_site, 0);
-  if (!ends_step_at_sites) return;
+  if (!ends_step_at_sites || is_routine_site(current_site)) return;
   is_step_over = true;
   end_turn();
 }

@@ -32,6 +32,8 @@ struct call_history {
   char last_name_change[PATTERN_BYTES + 16];
   /* The latest call that no send has followed yet. */
   enum crash_call before_answer, before_send;
+  /* The hashes of the sites at which the simulator has seen enough calls, indexed like `files`. */
+  uint64_t routine_sites[FILE_SLOTS];
 };
 
 static struct call_history *current_history(void) {
@@ -41,9 +43,25 @@ static struct call_history *current_history(void) {
 
 void forget_call_history(void) { memset(current_history(), 0, sizeof(struct call_history)); }
 
-static struct file_history *find_file_history(const char *path) {
+static uint64_t hash_text(const char *text, size_t length) {
   uint64_t hash = 1;
-  for (; *path != 0; path++) hash = 131 * hash + (unsigned char)*path;
+  while (length-- > 0) hash = 131 * hash + (unsigned char)*text++;
+  return hash;
+}
+
+void on_routine_site_record(const struct record *record, const char *name) {
+  uint64_t hash = hash_text(name, record->length);
+  current_history()->routine_sites[hash % FILE_SLOTS] = hash;
+}
+
+/* After SIGTERM, the same call is another site. */
+bool is_routine_site(const char *name) {
+  uint64_t hash = hash_text(name, strlen(name));
+  return !program->is_closing && current_history()->routine_sites[hash % FILE_SLOTS] == hash;
+}
+
+static struct file_history *find_file_history(const char *path) {
+  uint64_t hash = hash_text(path, strlen(path));
   struct file_history *file = &current_history()->files[hash % FILE_SLOTS];
   if (file->hash != hash) *file = (struct file_history){.hash = hash};
   return file;

@@ -107,6 +107,8 @@ bool sync_everything(struct thread *);
 
 /* crash-sites.c */
 #define SITE_NAME_BYTES 288
+record_handler on_routine_site_record;
+bool is_routine_site(const char *name);
 void forget_call_history(void);
 enum crash_call classify_write(const char *path, off_t offset, size_t length, off_t file_size);
 void name_file_site(enum crash_call, const char *path, char name[SITE_NAME_BYTES]);

@@ -30,5 +30,6 @@ void note_descriptor_written_elsewhere(int descriptor) {
 
 void note_written_elsewhere(struct thread *thread) {
   struct fd_copy copy = get_fd_copy(thread->process, argument(thread, 0));
-  if (!thread->is_retrying && copy.type == S_IFREG) note_descriptor_written_elsewhere(copy.descriptor);
+  if (thread->is_retrying || copy.type != S_IFREG || copy.kind == MEMORY_FILE) return;
+  note_descriptor_written_elsewhere(copy.descriptor);
 }

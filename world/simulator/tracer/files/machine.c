@@ -70,9 +70,9 @@ const char *find_machine_file(const char *path) {
   return NULL;
 }
 
-/* sched_getaffinity and sched_setaffinity. Every thread stays free to use all processors. */
+/* sched_getaffinity and sched_setaffinity. Every thread stays free to use all processors of its process. */
 void on_affinity(struct thread *thread) {
-  uint64_t all = (1 << PROCESSORS) - 1, requested = 0;
+  uint64_t all = has_one_processor(thread->process) ? 1 : (1 << PROCESSORS) - 1, requested = 0;
   int id = argument(thread, 0);
   unsigned length = argument(thread, 1);
   if (id != 0 && find_thread(id) == NULL) return answer_call(thread, -ESRCH);

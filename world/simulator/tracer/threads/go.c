@@ -12,6 +12,10 @@
 #define SYSMON_DELAY_NS (100 * US)
 #define SYSMON_DISK_DELAY_NS MS
 #define DISK_WAITS_PER_EARLY_WAKE 16
+/* sysmon takes the processor from a goroutine when it sees it in the same call for the second time. */
+#define SYSMON_ROUNDS 2
+/* Shared libraries lie much further from an executable's entry point. */
+#define EXECUTABLE_BYTES_MAX (1LL << 30)
 
 /* Go's linker puts a note with its name into the first page. */
 bool is_go_file(const char *path) {
@@ -22,6 +26,12 @@ bool is_go_file(const char *path) {
   if (file >= 0) close(file);
   return length > 0 && memmem(page, length, NOTE, sizeof NOTE) != NULL;
 }
+
+/*
+ * With a second processor, Go wakes a thread for each goroutine that becomes ready. That takes a third of a server's
+ * stops, and the thread seldom finds work: only in a race seed does it run before its waker waits.
+ */
+bool has_one_processor(const struct process *process) { return process->is_go && is_server() && !is_race_seed(); }
 
 /*
  * Runs after each exec. If the first executable was in Go, its seccomp filter lets reads of stdin run natively. Later
@@ -68,15 +78,39 @@ void adjust_go_wait(struct thread *thread) {
   else if (is_netpoller(thread) && (int)argument(thread, 3) > 1) thread->deadline += MS;
 }
 
+/* A thread that waits in a C library may do so for a goroutine. */
+static bool is_idle_in_runtime(const struct thread *thread) {
+  int64_t distance = instruction_pointer(&thread->registers) - thread->process->entry_address;
+  return (thread->state == ON_FUTEX || is_netpoller(thread)) && llabs(distance) < EXECUTABLE_BYTES_MAX;
+}
+
 /*
- * Runs when all threads wait. A goroutine that blocks in a call may hold up others until sysmon has seen it there
- * twice. So sysmon is woken soon, and less often the longer the call lasts.
+ * Runs when all threads wait. A goroutine that blocks in a call holds a lone processor. So sysmon runs at once, and
+ * other goroutines go on during a sync as they do with several processors. Returns whether it has woken sysmon.
+ */
+bool free_go_processor(void) {
+  EACH(thread, program->threads) {
+    if (!has_one_processor(thread->process) || thread->state == DEAD || is_idle_in_runtime(thread)) continue;
+    struct thread *sysmon = find_thread(thread->process->sysmon_id);
+    if (sysmon == NULL || sysmon == thread || sysmon->state != ASLEEP) continue;
+    if (thread->sysmon_rounds == SYSMON_ROUNDS) continue;
+    thread->sysmon_rounds++;
+    answer_call(sysmon, 0);
+    return true;
+  }
+  return false;
+}
+
+/*
+ * Runs when all threads wait. A goroutine that blocks or spins may still hold up others, whatever the processors. So
+ * sysmon is woken soon, and less often the longer the call lasts.
  */
 void schedule_go_sysmon(const struct process *process) {
   struct thread *sysmon = find_thread(process->sysmon_id);
   if (sysmon == NULL || sysmon->state != ASLEEP) return;
   EACH(thread, program->threads) {
     if (thread->process != process || thread == sysmon || thread->state == ON_FUTEX || is_netpoller(thread)) continue;
+    if (thread->state == ON_DISK && has_one_processor(process)) continue;
     bool is_early =
         thread->state != ON_DISK || draw(DRAW_EARLY_SYSMON, thread->parked_at, 0) % DISK_WAITS_PER_EARLY_WAKE == 0;
     int64_t wake_at = now() + MAX(now() - thread->parked_at, is_early ? SYSMON_DELAY_NS : SYSMON_DISK_DELAY_NS);

@@ -39,6 +39,7 @@ void park_thread(struct thread *thread, enum thread_state state, int64_t deadlin
   thread->state = state;
   if (thread->is_retrying) return;
   thread->parked_at = now();
+  thread->sysmon_rounds = 0;
   thread->requested_deadline = thread->deadline = deadline;
   if (state == ON_DISK) return;
   thread->wake_point = 0;

@@ -13,6 +13,7 @@
 
 static char vdso[PAGE_BYTES];
 static const char *vdso_path;
+dev_t memfd_device;
 
 void load_vdso(const char *path) {
   int file = open(path, O_RDONLY);
@@ -32,7 +33,9 @@ uint64_t find_in_vdso(const struct thread *thread, const char *name) {
 /* Creates the memfd that all processes of the program map: the clock's page, followed by the vDSO. */
 void create_clock(void) {
   int file = memfd_create("clock", MFD_CLOEXEC);
-  if (file < 0 || pwrite(file, vdso, sizeof vdso, PAGE_BYTES) < 0) die("memfd_create");
+  struct stat status;
+  if (file < 0 || pwrite(file, vdso, sizeof vdso, PAGE_BYTES) < 0 || fstat(file, &status) != 0) die("memfd_create");
+  memfd_device = status.st_dev;
   void *page = mmap(NULL, PAGE_BYTES, PROT_READ | PROT_WRITE, MAP_SHARED, file, 0);
   if (page == MAP_FAILED) die("mmap");
   program->clock_file = file;

@@ -69,12 +69,21 @@ bool emulate_trapped_instruction(struct thread *thread) {
   return true;
 }
 
+/* Before the kernel reports an exit or an exec, we may have to collect the deaths of the process's other threads. */
+static bool may_end_threads(const struct thread *thread) {
+  long number = call_number(thread);
+  return thread->signal_to_deliver != 0 || number == SYS_exit || number == SYS_exit_group || number == SYS_execve;
+}
+
 int resume_and_wait(struct thread *thread, int request, struct watchdog *watchdog) {
+  // A wait for any task looks at each thread of each program. So it comes second, at the latest after a watchdog tick.
+  pid_t awaited = may_end_threads(thread) ? -1 : thread->tid;
   if (ptrace(request, thread->tid, NULL, (long)thread->signal_to_deliver) != 0) end_program_with(OUTCOME_LOST, errno);
   thread->signal_to_deliver = 0;
-  while (program->outcome == OUTCOME_WAITING) {
+  for (; program->outcome == OUTCOME_WAITING; awaited = -1) {
     int status;
-    pid_t tid = waitpid(-1, &status, __WALL);
+    pid_t tid = waitpid(awaited, &status, __WALL);
+    if (tid < 0 && awaited != -1) continue;
     if (tid < 0) on_watchdog_tick(thread, watchdog);
     else if (!WIFSTOPPED(status)) on_task_death(tid, status);
     // A thread that executes a program takes over the id of its process.
