@@ -15,9 +15,10 @@ import { Channel } from './channel.ts';
 import { type AgentCalls, type ChannelToAgent, MESSAGE_MARK } from './protocol.ts';
 
 /**
- * Only one thread runs at a time. Optimising the WebAssembly of `fetch` would take as long as the rest of the start.
+ * Only one thread runs at a time, so work in V8's background threads would only add stops. Most other flags of V8, such
+ * as --single-threaded, make Node reject the code cache of its own modules.
  */
-const NODE_FLAGS = ['--no-warnings', '--v8-pool-size=1', '--no-wasm-tier-up', '--no-wasm-dynamic-tiering'];
+const NODE_FLAGS = ['--no-warnings', '--v8-pool-size=1', '--single-threaded-gc', '--no-concurrent-recompilation'];
 /** Node reads all these certificates as it starts, and the built-in systems need none. */
 const WITHOUT_PROJECT = { directory: VIRTUAL_PATHS.root, environment: { NODE_EXTRA_CA_CERTS: undefined } };
 /** The agent is not woken for these calls. It reads them when it next runs. */

@@ -29,6 +29,18 @@ Object.defineProperty(process, 'stdout', { get: () => process.stderr });
 // A worker or a fork of the system file would inherit our flags.
 process.execArgv = [];
 
+// Optimising the WebAssembly of `fetch` would take as long as the rest of the start. This flag ends the use of Node's
+// code cache, so it waits until `fetch` has been loaded.
+const wasm = Object.getOwnPropertyDescriptor(globalThis, 'WebAssembly') as PropertyDescriptor;
+Object.defineProperty(globalThis, 'WebAssembly', {
+  get() {
+    process.getBuiltinModule('node:v8').setFlagsFromString('--no-wasm-tier-up --no-wasm-dynamic-tiering');
+    Object.defineProperty(globalThis, 'WebAssembly', wasm);
+    return wasm.value;
+  },
+  set: (value) => Object.defineProperty(globalThis, 'WebAssembly', { ...wasm, value }),
+});
+
 /** Virtual time since the trial began. It is rounded up to microseconds, because each reading adds a nanosecond. */
 const nowNs = (): number => Math.ceil(Number(process.hrtime.bigint()) / 1000) * 1000 - MONOTONIC_ORIGIN_NS;
 
