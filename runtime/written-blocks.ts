@@ -17,7 +17,8 @@ const PRINT_EXTENTS = `
   $!{ENXIO} or die`;
 
 /** `bytes` must not be longer than one block. */
-export const isZeros = (bytes: Uint8Array): boolean => ZEROS.compare(bytes, 0, bytes.length, 0, bytes.length) === 0;
+export const isZeros = (bytes: Uint8Array): boolean =>
+  !bytes[0] && ZEROS.compare(bytes, 0, bytes.length, 0, bytes.length) === 0;
 
 /** The blocks that are not all zeros. Their bytes are valid only until the next one is read. */
 export function* readWrittenBlocks(

@@ -62,16 +62,17 @@ export class TrialImages {
   /** The latest image of this run, which has the first parts of its journal. */
   #latest: { readonly folder: string; readonly journalParts: number; readonly entries: number } | undefined;
   /** The latest copy of each file, by its virtual path. */
-  #copies = new Map<string, string>();
+  #copies = new Map<string, PlainFile>();
+  #crashKeys: readonly string[] = [];
 
   constructor(cache: ImageCache) {
     this.#cache = cache;
   }
 
-  /** Reads the first of these images that is whole. The others count as used too, because later branches need them. */
+  /** Reads the first of these images that is whole. They are those of the run's own crashes. */
   readLatest(keys: readonly string[]): { key: string; image: CachedImage; journal: JournalEntry[] } | undefined {
-    const now = new Date();
-    for (const key of keys.filter((candidate) => attempt(() => fs.utimesSync(this.#folderOf(candidate), now, now)))) {
+    this.#crashKeys = keys;
+    for (const key of this.#useCrashImages()) {
       try {
         return { key, ...this.#read(this.#folderOf(key)) };
       } catch {
@@ -80,6 +81,12 @@ export class TrialImages {
       }
     }
     return undefined;
+  }
+
+  /** Returns the keys of those that exist. They are removed last, because all later branches can fall back on them. */
+  #useCrashImages(): string[] {
+    const now = new Date();
+    return this.#crashKeys.filter((key) => attempt(() => fs.utimesSync(this.#folderOf(key), now, now)));
   }
 
   /** Throws if the image is damaged. */
@@ -112,6 +119,7 @@ export class TrialImages {
       this.#copies = listSources(mapSources(files, ({ source }) => path.join(folder, source)));
     });
     if (!isWritten && draft !== undefined) fs.rmSync(draft, { recursive: true, force: true });
+    this.#useCrashImages();
     if (isWritten) attempt(() => makeRoom(this.#cache, folder));
   }
 
@@ -130,7 +138,7 @@ export class TrialImages {
     const files = mapSources(image.world.files, (file, index) => {
       const copy = path.join(draft, String(index));
       const earlier = this.#copies.get(file.path);
-      const isShared = earlier !== undefined && attempt(() => linkIfSame(earlier, file.source, copy));
+      const isShared = earlier !== undefined && attempt(() => linkIfSame(earlier, file, copy));
       if (!isShared) copyContents(file.source, copy);
       return String(index);
     });
@@ -164,10 +172,10 @@ function stampFiles(folder: string): string {
   return names.sort().map(stamp).join('\n');
 }
 
-function linkIfSame(earlier: string, file: string, copy: string): boolean {
-  if (!haveSameContents(earlier, file)) return false;
-  fs.linkSync(earlier, copy);
-  return true;
+function linkIfSame(earlier: PlainFile, file: PlainFile, copy: string): boolean {
+  const isSame = file.seal === undefined ? haveSameContents(earlier.source, file.source) : file.seal === earlier.seal;
+  if (isSame) fs.linkSync(earlier.source, copy);
+  return isSame;
 }
 
 type PlainFile = ImageFile & { readonly kind: 'file' };
@@ -175,38 +183,50 @@ type PlainFile = ImageFile & { readonly kind: 'file' };
 const mapSources = (files: readonly ImageFile[], toSource: (file: PlainFile, index: number) => string): ImageFile[] =>
   files.map((file, index) => (file.kind === 'file' ? { ...file, source: toSource(file, index) } : file));
 
-const listSources = (files: readonly ImageFile[]): Map<string, string> =>
-  new Map(files.flatMap((file) => (file.kind === 'file' ? [[file.path, file.source] as const] : [])));
+const listSources = (files: readonly ImageFile[]): Map<string, PlainFile> =>
+  new Map(files.flatMap((file) => (file.kind === 'file' ? [[file.path, file] as const] : [])));
 
-/** By a cache's folder: what this thread has added since it last looked at all images. */
-const addedBytes = new Map<string, number>();
-
-/** A look at all images takes longer than a branch, so a thread may exceed the limit by a small share. */
-function makeRoom(cache: ImageCache, newImage: string): void {
-  const files = fs.readdirSync(newImage).map((name) => fs.statSync(path.join(newImage, name)));
-  const bytes = files.reduce((sum, { nlink, blocks }) => sum + (nlink === 1 ? blocks * SECTOR_BYTES : 0), 0);
-  const added = bytes + (addedBytes.get(cache.folder) ?? 0);
-  const isDue = added > EXCESS_SHARE_MAX * cache.bytesMax;
-  addedBytes.set(cache.folder, isDue ? 0 : added);
-  if (isDue) removeOldImages(cache);
+/** What this thread knows of a cache. */
+interface Usage {
+  /** Since it last looked at all images. */
+  addedBytes: number;
+  /** By each image's folder. Listing them all again would cost more than writing them. */
+  files: ReadonlyMap<string, readonly fs.Stats[]>;
 }
 
-/** Keeps the images that were used last, as far as they fit. A file that several share counts once. */
-function removeOldImages({ folder, bytesMax }: ImageCache): void {
+const usageByFolder = new Map<string, Usage>();
+
+const statFiles = (image: string): fs.Stats[] =>
+  fs.readdirSync(image).map((name) => fs.statSync(path.join(image, name)));
+
+/** A thread may exceed the limit by a small share, so that it seldom looks at all images. */
+function makeRoom(cache: ImageCache, newImage: string): void {
+  const usage = usageByFolder.getOrInsert(cache.folder, { addedBytes: 0, files: new Map() });
+  for (const { nlink, blocks } of statFiles(newImage)) if (nlink === 1) usage.addedBytes += blocks * SECTOR_BYTES;
+  if (usage.addedBytes <= EXCESS_SHARE_MAX * cache.bytesMax) return;
+  usage.addedBytes = 0;
+  usage.files = removeOldImages(cache, usage.files);
+}
+
+/** Keeps the images that were used last, as far as they fit, and returns their files. A shared file counts once. */
+function removeOldImages({ folder, bytesMax }: ImageCache, known: Usage['files']): Usage['files'] {
   const images = fs
     .readdirSync(folder)
     .filter((name) => IMAGE_NAME.test(name))
     .map((name) => path.join(folder, name))
     .map((image) => ({ image, usedAtMs: fs.statSync(image).mtimeMs }))
     .sort((a, b) => b.usedAtMs - a.usedAtMs);
+  const kept = new Map<string, readonly fs.Stats[]>();
   const counted = new Set<number>();
   let bytes = 0;
   for (const { image } of images) {
-    for (const name of fs.readdirSync(image)) {
-      const { ino, blocks } = fs.statSync(path.join(image, name));
+    const files = known.get(image) ?? statFiles(image);
+    for (const { ino, blocks } of files) {
       if (!counted.has(ino)) bytes += blocks * SECTOR_BYTES;
       counted.add(ino);
     }
     if (bytes > bytesMax) fs.rmSync(image, { recursive: true, force: true });
+    else kept.set(image, files);
   }
+  return kept;
 }

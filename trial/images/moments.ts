@@ -1,6 +1,6 @@
 /** Which trials have images, and the keys under which a cache finds them again. */
 
-import { createHash } from 'node:crypto';
+import { hash } from 'node:crypto';
 import { compactsLogs, crashesNodes } from '../../nemesis/lookup.ts';
 import { crashesClients, findEarlyPoint } from '../../nemesis/scheduling/moments.ts';
 import { isRoundStep } from '../../nemesis/scheduling/schedule.ts';
@@ -53,13 +53,14 @@ export function hashKindOfMoment(spec: CompleteSpec, { before, change }: Moment)
   return hashSettings(spec, [writes, change?.node, change?.site, change?.count]);
 }
 
+const settingsDigests = new WeakMap<CompleteSpec, string>();
+
+const hashSettings = (spec: CompleteSpec, details: unknown): string =>
+  hash('sha256', settingsDigests.getOrInsertComputed(spec, digestSettings) + JSON.stringify(details)).slice(0, 32);
+
 /** A stored spec has a recorded environment. It shares the images of its seed, unless that changes a variable. */
-function hashSettings(spec: CompleteSpec, details: unknown): string {
+function digestSettings(spec: CompleteSpec): string {
   const { schedule: _, faults: __, original: ___, environment: ____, ...others } = spec;
   const variables = Object.entries({ ...getInheritedVariables(spec), ...getSpecVariables(spec) }).sort();
-  const settings = { ...others, definitions: filesOf(spec), variables };
-  return createHash('sha256')
-    .update(JSON.stringify([settings, details]))
-    .digest('hex')
-    .slice(0, 32);
+  return hash('sha256', JSON.stringify({ ...others, definitions: filesOf(spec), variables }));
 }

@@ -17,12 +17,13 @@ const buildJournal = (length: number): JournalEntry[] => Array.from({ length }, 
 const drawContents = (): Buffer => randomBytes(FILE_BYTES);
 
 /** A node's folder, and a run that leaves images of it. */
-function createCache(bytesMax = Infinity) {
+function createCache(bytesMax = Infinity, sealedFolders: readonly string[] = []) {
   const root = scratchDirectory();
   const cache = { folder: scratchDirectory(), bytesMax };
   const images = new TrialImages(cache);
   fs.mkdirSync(join(root, 'data'));
-  const saveImage = () => ({ world: { files: listImageFiles(root, ['/data']) } }) as unknown as SystemImage;
+  const saveImage = () =>
+    ({ world: { files: listImageFiles(root, ['/data'], sealedFolders) } }) as unknown as SystemImage;
   return {
     cache,
     images,
@@ -60,8 +61,11 @@ describe.skipIf(lacks('linux'))('the cache of images', () => {
     expect(fs.statSync(join(root, 'data/second-name'))).toMatchObject({ nlink: 2, mode: 0o100400 });
   });
 
-  it('shares the unchanged files, and no file whose contents differ', () => {
-    const { pathOf, save, read } = createCache();
+  it.each([
+    { way: 'their contents', sealedFolders: [] },
+    { way: 'their seals', sealedFolders: ['/data'] },
+  ])('shares the unchanged files by $way, and no file whose contents differ', ({ sealedFolders }) => {
+    const { pathOf, save, read } = createCache(Infinity, sealedFolders);
     const contents = drawContents();
     for (const name of ['same', 'changed', 'zeroed']) fs.writeFileSync(pathOf(name), contents);
     save(1);
@@ -84,6 +88,16 @@ describe.skipIf(lacks('linux'))('the cache of images', () => {
     expect(listImages()).toEqual([1, 4, 5]);
     // Its journal began in an image that is gone.
     expect(read(5)?.journal).toEqual(buildJournal(5));
+  });
+
+  it('keeps the image of a run’s own crash, however many come after it', () => {
+    const { images, pathOf, save, listImages } = createCache(3.9 * FILE_BYTES);
+    images.readLatest([keyOf(1)]);
+    for (const number of [1, 2, 3, 4, 5]) {
+      fs.writeFileSync(pathOf('log'), drawContents());
+      save(number);
+    }
+    expect(listImages()).toEqual([1, 4, 5]);
   });
 
   it('counts a shared file once', () => {

@@ -10,9 +10,15 @@ import { FILE_TYPE, type Inode, joinPathBytes } from '../../../disk/inode.ts';
 import type { DiskModel } from '../../../disk/model.ts';
 import { listNames, withAccess } from './access.ts';
 import type { PageStore } from './pages.ts';
+import { ensureSeal } from './seals.ts';
 
-/** Returns the paths that differed. */
-export function adoptFolder(folder: Buffer, model: DiskModel, pages: PageStore): string[] {
+/** Returns the paths that differed. `seals` has each file's seal from when it last matched the model. */
+export function adoptFolder(
+  folder: Buffer,
+  model: DiskModel,
+  pages: PageStore,
+  seals?: WeakMap<Inode, number>,
+): string[] {
   const differing = new Set<string>();
   const hardLinks = new Map<bigint, Inode>();
   const visited = new Set<Inode>();
@@ -60,13 +66,16 @@ export function adoptFolder(folder: Buffer, model: DiskModel, pages: PageStore):
     inode.mode = stat.mode;
     if (stat.isSymbolicLink()) inode.target = fs.readlinkSync(realPath, 'latin1');
     else if (stat.isDirectory()) withAccess(realPath, () => adoptDirectory(inode, `${path}/`), stat);
-    else if (
-      stat.size !== inode.size ||
-      !withAccess(realPath, () => hasSameContents(realPath, pages.pagesOf(inode.id)), stat)
-    ) {
+    else if (stat.size !== inode.size || !matchesModel(inode, realPath, stat)) {
       differing.add(path);
       withAccess(realPath, () => loadContents(inode, realPath, stat.size), stat);
     }
+    if (stat.isFile()) seals?.set(inode, ensureSeal(realPath, stat.mtimeMs));
+  }
+
+  function matchesModel(file: Inode, realPath: Buffer, stat: fs.Stats): boolean {
+    if (seals?.get(file) === stat.mtimeMs / 1000) return true;
+    return withAccess(realPath, () => hasSameContents(realPath, pages.pagesOf(file.id)), stat);
   }
 
   function loadContents(file: Inode, realPath: Buffer, size: number): void {

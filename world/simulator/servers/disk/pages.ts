@@ -6,12 +6,16 @@ import { isZeros } from '../../../../runtime/written-blocks.ts';
 import { BLOCK_BYTES } from '../../../disk/blocks.ts';
 import type { FileContents } from '../../../disk/inode.ts';
 
+/** Pages are cut from slabs, because a buffer for each keeps the garbage collector busy. */
+const SLAB_BYTES = 16 * BLOCK_BYTES;
+
 const startOfPage = (offset: number): number => offset - (offset % BLOCK_BYTES);
 
 export class PageStore implements FileContents {
   /** The files that changed since somebody cleared this set. */
   readonly changed = new Set<number>();
   readonly #files = new Map<number, Map<number, Uint8Array>>();
+  #slab = new Uint8Array();
 
   /** A file's pages that are not all zeros, by their offsets. */
   pagesOf(id: number): Map<number, Uint8Array> {
@@ -45,11 +49,11 @@ export class PageStore implements FileContents {
     for (let start = startOfPage(offset); start < offset + bytes.length; start += BLOCK_BYTES) {
       const from = Math.max(offset, start);
       const part = bytes.subarray(from - offset, start + BLOCK_BYTES - offset);
-      if (!pages.has(start) && isZeros(part)) continue;
-      const page = pages.get(start) ?? new Uint8Array(BLOCK_BYTES);
+      const isBlank = isZeros(part);
+      if (isBlank && !pages.has(start)) continue;
+      const page = pages.getOrInsertComputed(start, this.#allocatePage);
       page.set(part, from - start);
-      if (isZeros(page)) pages.delete(start);
-      else pages.set(start, page);
+      if (isBlank && isZeros(page)) pages.delete(start);
     }
   }
 
@@ -64,4 +68,10 @@ export class PageStore implements FileContents {
     this.#files.delete(id);
     this.changed.delete(id);
   }
+
+  readonly #allocatePage = (): Uint8Array => {
+    const slab = this.#slab.length > 0 ? this.#slab : new Uint8Array(SLAB_BYTES);
+    this.#slab = slab.subarray(BLOCK_BYTES);
+    return slab.subarray(0, BLOCK_BYTES);
+  };
 }

@@ -18,6 +18,7 @@ import { adoptFolder } from './adopt.ts';
 import { PageStore } from './pages.ts';
 import { applyPowerCut } from './power-cut.ts';
 import type { DiskReport, RestoredFile } from './records.ts';
+import { ensureSeal } from './seals.ts';
 
 const WRITEBACK_INTERVAL_NS = SECOND;
 
@@ -51,6 +52,8 @@ export class DiskTracker {
   #lastWritebackNs = 0;
   /** The model's time while it takes a write that was found late. */
   #backdatedNs: number | null = null;
+  /** Each file's seal, from when it last matched the model. */
+  readonly #seals = new WeakMap<Inode, number>();
   readonly #inodeNumbers = new WeakMap<Inode, number>();
   /** The files that have lost a name. */
   readonly #filesByRealInode = new Map<number, Inode>();
@@ -94,7 +97,9 @@ export class DiskTracker {
     for (const [id, pages] of saved.pages) for (const [start, page] of pages) this.#pages.write(id, start, page);
     for (const [inode, path] of collectPaths(this.#model.root)) {
       const file = joinPathBytes(this.#folder, path);
-      if (!hasType('file', inode) || !fs.lstatSync(file, { throwIfNoEntry: false })?.isFile()) continue;
+      const stat = fs.lstatSync(file, { throwIfNoEntry: false });
+      if (!hasType('file', inode) || !stat?.isFile()) continue;
+      this.#seals.set(inode, ensureSeal(file, stat.mtimeMs));
       withAccess(file, () => {
         for (const { start, bytes } of readWrittenBlocks(file)) this.#pages.write(inode.id, start, bytes);
       });
@@ -143,20 +148,20 @@ export class DiskTracker {
   /**
    * Copies unreported changes into the model, and returns their paths. No report may still be waiting to be applied.
    */
-  catchUp(): string[] {
+  catchUp(trustsSeals = false): string[] {
     if (this.#cancelCatchUp !== null) {
       this.#cancelCatchUp();
       this.#model.forgetFailedSyncs();
       this.#model.syncAll();
     }
     this.#cancelCatchUp = null;
-    return adoptFolder(this.#folder, this.#model, this.#pages);
+    return adoptFolder(this.#folder, this.#model, this.#pages, trustsSeals ? this.#seals : undefined);
   }
 
-  noteStart(): void {
+  noteStart(trustsSeals: boolean): void {
     this.#model.forgetFailedSyncs();
     // The user's system definition may have written a configuration file while the node was down.
-    this.catchUp();
+    this.catchUp(trustsSeals);
   }
 
   syncAll(): void {
@@ -167,8 +172,8 @@ export class DiskTracker {
   }
 
   /** Do not use the tracker afterwards. */
-  cutPower(tearSeed: TearSeed): PowerCut {
-    const differing = this.catchUp();
+  cutPower(tearSeed: TearSeed, trustsSeals: boolean): PowerCut {
+    const differing = this.catchUp(trustsSeals);
     const paths = collectPaths(this.#model.root);
     const untracked = [...this.#untrackedFiles].flatMap((file) => paths.get(file) ?? []);
     for (const file of this.#untrackedFiles) this.#model.makeDurable(file);

@@ -4,22 +4,28 @@ import { execFileSync } from 'node:child_process';
 import fs from 'node:fs';
 import { BLOCK_BYTES, readWrittenBlocks } from '../../../../runtime/written-blocks.ts';
 import { withAccess } from '../disk/access.ts';
+import { ensureSeal, setSeal } from '../disk/seals.ts';
 
 const PERMISSIONS = 0o7777;
-/** Smaller files are copied whole. Larger ones are often preallocated, and almost all zeros. */
-const PLAIN_COPY_BYTES_MAX = 256 * 1024;
+/** The kernel copies a file with no more holes than this. Others are preallocated, and often almost all zeros. */
+const COPIED_HOLE_BYTES_MAX = 256 * 1024;
+const SECTOR_BYTES = 512;
 
 /** `path` is a virtual one. Folders come before their entries. */
 export type ImageFile = { readonly path: string; readonly mode: number } & (
   | { readonly kind: 'folder' | 'pipe' }
   /** The `target` of a hard link is the path of an earlier entry. */
   | { readonly kind: 'symbolic link' | 'hard link'; readonly target: string }
-  /** `source` is the real file that has its contents. */
-  | { readonly kind: 'file'; readonly source: string }
+  /** `source` is the real file that has its contents. Two files with the same `seal` have the same. */
+  | { readonly kind: 'file'; readonly source: string; readonly seal?: number | undefined }
 );
 
-/** Throws if a name is not UTF-8, or a folder cannot be read. */
-export function listImageFiles(root: string, folders: readonly string[]): ImageFile[] {
+/** Seals the files in `sealedFolders`. Throws if a name is not UTF-8, or a folder cannot be read. */
+export function listImageFiles(
+  root: string,
+  folders: readonly string[],
+  sealedFolders: readonly string[] = [],
+): ImageFile[] {
   const files: ImageFile[] = [];
   const firstPaths = new Map<bigint, string>();
   function visit(path: string): void {
@@ -29,8 +35,11 @@ export function listImageFiles(root: string, folders: readonly string[]): ImageF
     const target = firstPaths.get(stat.ino);
     firstPaths.set(stat.ino, target ?? path);
     if (target !== undefined) files.push({ ...entry, kind: 'hard link', target });
-    else if (stat.isFile()) files.push({ ...entry, kind: 'file', source });
-    else if (stat.isSymbolicLink()) files.push({ ...entry, kind: 'symbolic link', target: fs.readlinkSync(source) });
+    else if (stat.isFile()) {
+      const isSealed = sealedFolders.some((folder) => path.startsWith(`${folder}/`));
+      const seal = isSealed ? ensureSeal(source, Number(stat.mtimeMs)) : undefined;
+      files.push({ ...entry, kind: 'file', source, seal });
+    } else if (stat.isSymbolicLink()) files.push({ ...entry, kind: 'symbolic link', target: fs.readlinkSync(source) });
     else if (stat.isFIFO()) files.push({ ...entry, kind: 'pipe' });
     else if (stat.isDirectory()) {
       files.push({ ...entry, kind: 'folder' });
@@ -49,6 +58,7 @@ export function restoreImageFiles(files: readonly ImageFile[], root: string): vo
     else if (file.kind === 'hard link') fs.linkSync(root + file.target, copy);
     else if (file.kind === 'pipe') execFileSync('mkfifo', [copy]);
     else fs.mkdirSync(copy, { recursive: true });
+    if (file.kind === 'file' && file.seal !== undefined) setSeal(copy, file.seal);
   }
   // A folder may be read-only, so its entries come first.
   for (const { kind, path, mode } of files.toReversed()) if (!kind.endsWith('link')) fs.chmodSync(root + path, mode);
@@ -56,8 +66,8 @@ export function restoreImageFiles(files: readonly ImageFile[], root: string): vo
 
 export function copyContents(from: string, to: string): void {
   withAccess(Buffer.from(from), () => {
-    const { size } = fs.statSync(from);
-    if (size <= PLAIN_COPY_BYTES_MAX) return fs.copyFileSync(from, to);
+    const { size, blocks } = fs.statSync(from);
+    if (size - blocks * SECTOR_BYTES <= COPIED_HOLE_BYTES_MAX) return fs.copyFileSync(from, to);
     const copy = fs.openSync(to, 'w');
     try {
       for (const { start, bytes } of readWrittenBlocks(from)) fs.writeSync(copy, bytes, 0, bytes.length, start);
@@ -68,7 +78,7 @@ export function copyContents(from: string, to: string): void {
   });
 }
 
-/** Times cannot tell: they advance only with the kernel's tick, and not at all for a write through a mapping. */
+/** For a file that has no seal. */
 export function haveSameContents(copy: string, file: string): boolean {
   if (fs.statSync(copy).size !== fs.statSync(file).size) return false;
   const descriptor = fs.openSync(copy, 'r');

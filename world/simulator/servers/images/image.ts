@@ -29,16 +29,11 @@ export interface WorldImage extends SavedSite {
   readonly io?: IoRecorder | undefined;
 }
 
-export function saveSite({
-  files: view,
-  tracer,
-  clock,
-  slots,
-  refusals,
-  network,
-  threadedNodes,
-}: ServerSite): SavedSite {
-  const files = listImageFiles(view.folder, WRITABLE_FOLDERS);
+/** The files of `sealedNodes` get seals (../disk/seals.ts). */
+export function saveSite(site: ServerSite, sealedNodes: readonly NodeId[]): SavedSite {
+  const { files: view, tracer, clock, slots, refusals, network, threadedNodes } = site;
+  const sealedFolders = sealedNodes.map((node) => view.directoryOf(node));
+  const files = listImageFiles(view.folder, WRITABLE_FOLDERS, sealedFolders);
   return {
     files,
     tracer: tracer.saveState(files.map(({ path }) => view.folder + path)),

@@ -55,6 +55,14 @@ describe.skipIf(lacks('python3') || (await lacksPtrace()))('a simulated power cu
     expect(readLetters(machine)).toBe('oo');
   });
 
+  it('does not trust the files’ seals, which a write through a mapping leaves intact', async () => {
+    const machine = await createMachine();
+    machine.run("f = opened('f'); write(f, b'o')");
+    expect(machine.disk.trustsSeals).toBe(true);
+    machine.run("mmap.mmap(f, 0)[:] = b'N'");
+    expect(machine.disk.trustsSeals).toBe(false);
+  });
+
   it('keeps what Linux has written back while the program was idle', async () => {
     const machine = await createMappedFile();
     machine.run("m[:1] = b'N'");
