@@ -22,6 +22,8 @@ const LOAD: ScenarioLoad = {
   ...SERVERS.roundLoad,
   timeoutsMs: [1000],
   clients: [6],
+  // Most of a branch is elections, where a call may cost several connections. Clients hurry once the store serves.
+  rates: [3],
   readPercents: [10],
   // With few keys, the next writes would soon cover a lost one. Each node gets one client.
   registerLoads: [{ keys: 24, clients: 1, readPercent: 10, operationsPerKey: 2000 }],
