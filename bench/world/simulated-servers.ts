@@ -4,7 +4,6 @@
  *   repeat [--seeds 100] [--busy]   with safe settings: are two runs of a seed the same, and free of violations?
  *   findings [--budget 5m]          how much processor time does a hunt need for each known failure, on an idle machine?
  *                                   Unless `--no-shrink`: does its shrunk trial reproduce?
- *   speed [--budget 60s]            seeds of etcd a minute, on real processes and simulated
  *
  * `--only NAME,…` chooses rows, and `--system FILE` takes a system of your own in their place. `--old-etcd FOLDER`
  * names the folder of etcd 3.4.16's program. Run as root, `findings` reproduces its exported trials as the user nobody.
@@ -18,7 +17,7 @@ import { parseArgs } from 'node:util';
 import { ordealDirectory } from '../../runtime/compiled.ts';
 import { BUILT_IN_DEFINITIONS } from '../../trial/spec/definitions.ts';
 import { isUserFile, withFile } from '../../trial/spec/user-files.ts';
-import { COMMAND, describeLoadAverage, runOrdeal, scratchDirectory } from '../command.ts';
+import { COMMAND, scratchDirectory } from '../command.ts';
 import { checkDeterminism, keepCoresBusy } from './determinism-check.ts';
 
 const { values, positionals } = parseArgs({
@@ -163,18 +162,6 @@ function huntFindings(): void {
   for (const [name, row] of selectRows(FINDINGS)) console.log(`${name.padEnd(15)} ${findAndReproduce(name, row)}`);
 }
 
-async function measureSpeed(): Promise<void> {
-  type HuntOutput = { outcome: string } & Record<'seeds' | 'ms' | 'ops' | 'virtualMs', number>;
-  for (const world of ['processes', 'simulator']) {
-    const flags = ['--system', values.system ?? 'etcd', '--world', world, '--budget', values.budget ?? '60s'];
-    const { outcome, seeds, ms, ops, virtualMs } = await runOrdeal<HuntOutput>('hunt', '--no-shrink', ...flags);
-    const size = `${Math.round(ops / seeds)} operations in ${(virtualMs / seeds / 1000).toFixed(1)} s`;
-    console.log(
-      `${world}: ${outcome}, ${Math.round((60_000 * seeds) / ms)} seeds a minute, each ${size}; ${describeLoadAverage()}`,
-    );
-  }
-}
-
-const benchmark = { repeat: measureDeterminism, findings: huntFindings, speed: measureSpeed }[positionals[0] ?? ''];
-if (benchmark === undefined) throw new Error('name a series: repeat, findings or speed');
+const benchmark = { repeat: measureDeterminism, findings: huntFindings }[positionals[0] ?? ''];
+if (benchmark === undefined) throw new Error('name a series: repeat or findings');
 await benchmark();
