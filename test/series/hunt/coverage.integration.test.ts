@@ -6,7 +6,7 @@ import { chooseHostedWorkloads } from '../../../series/hunt/workloads.ts';
 import { createSingleTrialOptions } from '../../../series/runner.ts';
 import { seriesLength } from '../../series-length.ts';
 import { sharedRunner } from '../shared-runner.ts';
-import { buildScenarioSpec, drawScenario } from './specs.ts';
+import { buildScenarioSpec } from './specs.ts';
 
 const { huntHosted, runner } = sharedRunner();
 const correct = { bugs: [], timeMs: 1000 };
@@ -57,12 +57,13 @@ it.each(chooseHostedWorkloads({}))('the correct replica passes %s with lengthene
 });
 
 it('most install scenarios put a snapshot over a longer log, and crash in an install', async () => {
-  const seeds = Array.from({ length: 200 }, (_, seed) => seed)
-    .filter((seed) => drawScenario(seed, [...FAULTS.keys()]).kind === 'installs')
-    .slice(0, seriesLength({ suite: 3, nightly: 10 }));
+  const seeds = Array.from({ length: seriesLength({ suite: 3, nightly: 10 }) }, (_, seed) => seed + 1);
   let reached = 0;
   for (const seed of seeds) {
-    const trial = await runner.run(buildScenarioSpec(seed, { bugs: [], timeMs: 5000 }), createSingleTrialOptions());
+    const trial = await runner.run(
+      buildScenarioSpec(seed, { bugs: [], timeMs: 5000, scenario: 'installs' }),
+      createSingleTrialOptions(),
+    );
     expect(trial?.oracle).toBeNull();
     if (trial?.marks['snapshot-over-longer-log'] && trial.marks['crash-in-install']) reached++;
   }

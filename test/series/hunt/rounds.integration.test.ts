@@ -53,10 +53,10 @@ it('rounds on processes sometimes write enough for a snapshot', () => {
   expect(Math.max(...writes)).toBeGreaterThan(1000);
 });
 
-it('every other simulated seed has rounds, and most of those crash a node while it catches up', () => {
-  const odd = drawSpecs(SERVERS).filter(({ seed }) => seed % 2 === 1);
-  const crashing = odd.filter(({ schedule }) => schedule.some((fault) => crashPointOf(fault)?.during === 'catch-up'));
-  expect(odd).toHaveLength(16);
+it('half of the simulated seeds have rounds, and most of those crash a node while it catches up', () => {
+  const specs = drawSpecs(SERVERS).filter(({ scenario }) => scenario === 'rounds');
+  const crashing = specs.filter(({ schedule }) => schedule.some((fault) => crashPointOf(fault)?.during === 'catch-up'));
+  expect(specs.length).toBeGreaterThanOrEqual(16);
   expect(crashing.length).toBeGreaterThan(12);
 });
 

@@ -3,10 +3,12 @@
 import { filtersMessages, strikesRepeatedly } from '../../../nemesis/lookup.ts';
 import { drawBroad } from '../../../series/hunt/hosted/draw-scenario.ts';
 import type { HostedScenario } from '../../../series/hunt/hosted/scenario.ts';
+import { drawRestarts, drawRetries } from '../../../series/hunt/hosted/stale-messages.ts';
 import {
   drawChased,
   drawGentle,
   drawLagging,
+  drawLateSnapshots,
   drawMembershipChanges,
   drawSnapshotInstalls,
 } from '../../../series/hunt/hosted/targeted.ts';
@@ -27,13 +29,18 @@ export const buildScenarioSpec = (seed: number, { target = {}, bugs, timeMs, sce
   buildSeedSpec(seed, { ...createHostedHunt(target, bugs, timeMs), scenario });
 
 const BODIES = [
-  drawBroad,
   drawChased,
   drawGentle,
   drawLagging,
-  drawChased,
+  drawBroad,
+  drawBroad,
   drawSnapshotInstalls,
   drawMembershipChanges,
+  drawChased,
+  drawRetries,
+  drawRestarts,
+  drawLateSnapshots,
+  drawChased,
 ];
 
 /** The settings of hosted nodes, before they become a spec. Only the broad ones do without the chase. */

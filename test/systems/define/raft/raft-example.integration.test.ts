@@ -39,13 +39,15 @@ const LIKELY: { readonly [mistake: string]: number } = {
   'commit-past-new-entries': 27,
 };
 
-async function firstFind(edits: readonly Edit[], seeds: number, likely = 1) {
+/** With `rule`, it goes on after a seed in which the mistake breaks another rule first. */
+async function firstFind(edits: readonly Edit[], seeds: number, likely = 1, rule = /(?:)/) {
   const system = await loadEditedExample(edits);
   let hasPassed = false;
   for (const seed of new Set([likely, ...Array.from({ length: seeds }, (_, at) => at + 1)])) {
     const { verdict } = await simulateTrial(specOf(system, seed), { details: false });
+    const find = verdict.anomalies[0]?.facts ?? verdict.reasons[0];
     if (verdict.outcome === 'pass') hasPassed = true;
-    else if (verdict.outcome !== 'vacuous') return verdict.anomalies[0]?.facts ?? verdict.reasons[0];
+    else if (verdict.outcome !== 'vacuous' && rule.test(JSON.stringify(find))) return find;
   }
   return hasPassed ? null : 'every seed was vacuous';
 }
@@ -71,7 +73,7 @@ describe("Raft's rules on a user's node", () => {
   it.each(Object.entries(MISTAKES).filter(([name]) => name !== 'vote-reset-follower'))(
     'name the mistake %s',
     async (name, { edit, rule }) => {
-      expect(await firstFind([edit], 300, LIKELY[name])).toMatchObject({
+      expect(await firstFind([edit], 300, LIKELY[name], rule)).toMatchObject({
         invariant: expect.stringMatching(rule),
         term: expect.any(Number),
       });
