@@ -3,11 +3,13 @@
  * within seconds, the hunt begins with a preflight of such data, for each workload that takes it.
  */
 
+import { abortAfter } from '../../runtime/abort-after.ts';
 import { hasUnstatedLimit } from '../../trial/shapes/limits.ts';
 import { SWEEP_KEYS } from '../../trial/shapes/shapes.ts';
 import { systemOf } from '../../trial/spec/definitions.ts';
 import { isFileName } from '../../trial/spec/file-name.ts';
 import { parseSpec } from '../../trial/spec/spec.ts';
+import { isSimulated } from '../../world/name.ts';
 import type { Runner } from '../runner.ts';
 import type { TrialSummary } from '../summary.ts';
 import { ALL_SHAPES, listShapedWorkloads } from './draw/shapes.ts';
@@ -19,19 +21,23 @@ const SEEDS_MIN = 10;
 /** The main phase that follows once a rerun of a failed preflight is clean. */
 const RERUN_MS = 1000;
 
+/** On processes, the preflight limits its own time. A simulated call may take any real time, so the hunt does. */
+const SIMULATED_MAX_MS = 6000;
+
 export async function tryShapesFirst(
   hunt: Hunt,
   runner: Runner,
   options: HuntPlanOptions & { readonly seedsMax?: number | undefined; readonly scenario?: string | undefined },
 ): Promise<void> {
-  const { tally, signal, seedsMax = Infinity, scenario, onPlanning } = options;
+  const signal = isSimulated(hunt) ? abortAfter(SIMULATED_MAX_MS, options.signal) : options.signal;
+  const { tally, seedsMax = Infinity, scenario, onPlanning } = options;
   const { target, plan, world } = hunt;
   const workloads = listShapedWorkloads('lengths', hunt);
   if (!isFileName(target.system ?? '') || seedsMax < SEEDS_MIN || scenario !== undefined) return;
   const { sizes, startMs, recoveryMs } = plan;
   const add = (trial: TrialSummary): void => (trial.outcome === 'broken' ? tally.giveUpAfter(trial) : tally.add(trial));
   for (const workload of workloads) {
-    if (tally.outcome === 'broken' || tally.outcome === 'violation') return;
+    if (signal?.aborted || tally.outcome === 'broken' || tally.outcome === 'violation') return;
     onPlanning?.(`trying long and many keys and values with ${workload}`);
     const fields = { seed: 0, faults: [], schedule: [], onlyPreflight: true, nodes: sizes[0], startMs, recoveryMs };
     const spec = parseSpec({ ...target, ...fields, world, workload, timeMs: RERUN_MS });

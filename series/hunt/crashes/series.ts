@@ -32,7 +32,7 @@ export interface CrashSeries {
   readonly waitMs: number;
   /** Whether the kills and a third of the power cuts come while the store is asked to compact. */
   readonly compacts?: boolean;
-  /** Whether syncs fail before a sixth of the power cuts. */
+  /** Whether syncs fail before some of the power cuts. */
   readonly failsSyncs?: boolean;
 }
 

@@ -35,7 +35,7 @@ export const crashes: Scenario = {
   name: 'crashes',
   aliases: ['compactions', 'flicker', 'restarts'],
   happens:
-    'simulated servers get up to 20 torn power cuts before syncs and kills at any crash site, some during a compaction, a recovery or failing syncs; other nodes get many brief faults',
+    'simulated servers get up to 15 torn power cuts before syncs and kills at any crash site, some during a compaction, a recovery or failing syncs; other nodes get many brief faults',
   finds: 'early acknowledgements, missing barriers, and bugs in snapshots and recovery',
   aims: [CRASH_AT_SITE],
   triesSites: 'service',
@@ -49,7 +49,7 @@ export const crashes: Scenario = {
     if (hunt.kind === 'processes') return drawSpec(turn, { load: paceOf(hunt).load, faults: flicker });
     const { shapes, compacts, failsSyncs } = takeVariant(turn, VARIANTS);
     // The rounds of a cluster have errors of the disk.
-    const series = hasPeers(hunt) ? { crashes: 6, compacts } : { crashes: 20, compacts, failsSyncs };
+    const series = hasPeers(hunt) ? { crashes: 6, compacts } : { crashes: 15, compacts, failsSyncs };
     const shaped = listShapedWorkloads('lengths', hunt);
     return drawSpec(turn, {
       load: CRASH_LOAD,
