@@ -29,7 +29,9 @@ export async function tryShapesFirst(
   runner: Runner,
   options: HuntPlanOptions & { readonly seedsMax?: number | undefined; readonly scenario?: string | undefined },
 ): Promise<void> {
-  const signal = isSimulated(hunt) ? abortAfter(SIMULATED_MAX_MS, options.signal) : options.signal;
+  const signal = isSimulated(hunt)
+    ? abortAfter(SIMULATED_MAX_MS, ...(options.signal ? [options.signal] : []))
+    : options.signal;
   const { tally, seedsMax = Infinity, scenario, onPlanning } = options;
   const { target, plan, world } = hunt;
   const workloads = listShapedWorkloads('lengths', hunt);
