@@ -10,6 +10,7 @@ import { buildVerdictReasons, reasonsOf } from '../history/reasons/reason.ts';
 import { dropEasyParts, LONG_HISTORY_OPERATIONS } from './easy-keys.ts';
 import { DEFAULT_TIME_MS, type JudgeOptions } from './judge-options.ts';
 import { KeyVerdicts, whyCertificateInvalid } from './key-verdicts.ts';
+import { findUnwrittenValue } from './models/first-value.ts';
 import {
   createUnknownFunctionError,
   type HistoryModel,
@@ -65,7 +66,7 @@ export function judgeLinearizable(
 
 /**
  * Applies the option `nilReads`, which decides whether reads of nil are dropped and whether the register is taken to
- * start at 0. Calls `judgeFrom` with the resulting operations and initial value, up to three times.
+ * start at 0. Calls `judgeFrom` with the resulting operations and initial value.
  */
 export function judgeWithNilReadPolicy(
   model: HistoryModel,
@@ -76,21 +77,15 @@ export function judgeWithNilReadPolicy(
 ): Verdict {
   if (nilReads === 'any')
     return withReason(judgeFrom(operations.filter(isNotNilRead), initial), NIL_READS_IGNORED_NOTE);
-  const verdict = judgeFrom(operations, initial);
-  if (nilReads === 'value' || verdict.outcome !== 'violation' || !supportsFunction(model, 'write')) return verdict;
-  // The remaining policy is "any if 0 at first", for Knossos files, which do not state the register's initial value.
-  const withoutNilReads = operations.filter(isNotNilRead);
-  // If the history passes without its nil reads, nothing proves that it started at 0. Nil is then a real value, so keep
-  // the violation.
-  if (withoutNilReads.length < operations.length && judgeFrom(withoutNilReads, initial).outcome !== 'violation')
-    return verdict;
-  const fromZero = judgeFrom(withoutNilReads, 0);
-  return fromZero.outcome === 'violation' ? verdict : withReason(fromZero, ASSUMED_ZERO_NOTE);
+  // "any if 0 at first" is for Knossos files, which do not state the register's initial value.
+  const startsAtZero = nilReads !== 'value' && supportsFunction(model, 'write') && findUnwrittenValue(operations) === 0;
+  if (!startsAtZero) return judgeFrom(operations, initial);
+  return withReason(judgeFrom(operations.filter(isNotNilRead), 0), ASSUMED_ZERO_NOTE);
 }
 
 export const NIL_READS_IGNORED_NOTE = 'reads of nil were ignored';
 const ASSUMED_ZERO_NOTE =
-  'the file is consistent only if the register started at 0, so that was assumed and reads of nil were ignored (--nil-reads value checks them)';
+  '0 was read before any write of it, so the register is taken to start at 0, and reads of nil were ignored (--nil-reads value checks them)';
 
 /** Adds a note to the verdict's reasons. It has no machine-readable code, so `codedReasons` gains no entry. */
 export function withReason(verdict: Verdict, reason: string): Verdict {

@@ -7,13 +7,7 @@
 
 import type { Operation } from '../history/operation.ts';
 import { because, buildVerdictReasons, type Reason, reasonsOf } from '../history/reasons/reason.ts';
-import {
-  createOperationError,
-  type FormWithSuggestion,
-  ModelError,
-  type NamedModel,
-  shortJson,
-} from './models/history-model.ts';
+import { createOperationError, ModelError, type NamedModel, shortJson } from './models/history-model.ts';
 import { countHistory } from './statistics.ts';
 import type { Verdict } from './verdict.ts';
 
@@ -21,16 +15,15 @@ import type { Verdict } from './verdict.ts';
 export class MalformedAnswer extends ModelError {
   readonly reason: Reason;
 
-  constructor(operation: Operation, expected: string | FormWithSuggestion, count: number) {
+  constructor(operation: Operation, expected: string, count: number) {
     const { f, index, result } = operation;
-    const { text, model } = typeof expected === 'string' ? { text: expected, model: undefined } : expected;
     const { message } = createOperationError(
       operation,
       `answered ${result === null ? 'nothing' : shortJson(result)}`,
-      text,
+      expected,
     );
     const reason = because('answer-malformed', { name: f, first: message, count });
-    super(reason.text, index, model);
+    super(reason.text, index);
     this.reason = reason;
   }
 }

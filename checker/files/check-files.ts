@@ -3,15 +3,18 @@
  * result. With `join`, the files are instead parts of one run, such as one file per client, and are judged together.
  */
 
+import { createReadStream } from 'node:fs';
 import {
   distinctFiles,
+  type HistoryFile,
   listHistoryFiles,
   mustBeHistory,
   NEVER_A_HISTORY,
+  STANDARD_INPUT,
   seemsPartOfRun,
 } from '../../history/files/history-files.ts';
 import { joinHistories, type NamedHistory } from '../../history/files/join-histories.ts';
-import { PARSE_SUMMARY_BY_ERROR } from '../../history/files/read-history.ts';
+import { PARSE_SUMMARY_BY_ERROR, type ReadHistoryOptions, readRawHistory } from '../../history/files/read-history.ts';
 import { UnrecognisedError } from '../../history/files/unrecognised.ts';
 import { parseColumns, requireColumnsPresent } from '../../history/formats/dialect/columns.ts';
 import type { RawHistory } from '../../history/formats/file-history.ts';
@@ -19,12 +22,6 @@ import { HistoryError, type ParserOptions } from '../../history/formats/format.t
 import { buildStarterMap } from '../../history/formats/map/starter.ts';
 import { checkRun } from './check-run.ts';
 import { buildBrokenResult, type CheckedFile, type FileCheckOptions } from './checked-file.ts';
-import { createReread } from './rereading.ts';
-import { createRereadableHistory, type RereadableHistory } from './sources.ts';
-import { verifyAdvice } from './verify-advice.ts';
-
-/** A file of a run, as it was read with the user's flags. */
-type RunPart = NamedHistory & { readonly read: RereadableHistory };
 
 /** Throws HistoryError for a missing path. An unreadable file yields an ordinary result, with outcome `broken`. */
 export async function* checkFiles(
@@ -32,7 +29,7 @@ export async function* checkFiles(
   options: FileCheckOptions = {},
 ): AsyncGenerator<CheckedFile> {
   const startedMs = performance.now();
-  const toJoin: RunPart[] = [];
+  const toJoin: (NamedHistory & HistoryFile)[] = [];
   let isComplete = true;
   const unrecognised = new Map<string, string>();
   const files = options.join === true ? distinctFiles(listHistoryFiles(paths)) : listHistoryFiles(paths);
@@ -44,10 +41,10 @@ export async function* checkFiles(
       options.onSkipped?.(path, `${path}: this type of file is not a history`);
       continue;
     }
-    const read = createRereadableHistory(file);
+    const read = (flags: ReadHistoryOptions) => readFile(file, flags);
     try {
-      if (options.join === true) toJoin.push({ ...(await readPart(read, options)), path, read });
-      else yield await addStarterMap(await checkRun(path, read, options), read, options);
+      if (options.join === true) toJoin.push({ ...(await read(options)), ...file });
+      else yield await addStarterMap(await checkRun(path, read, options), file, options);
     } catch (error) {
       if (!isNamedByUser && error instanceof UnrecognisedError && !mustBeHistory(path, error.holds)) {
         if (options.join === true) unrecognised.set(path, error.message);
@@ -62,7 +59,7 @@ export async function* checkFiles(
           ...(parseSummary && { reading: parseSummary }),
         };
         const isBinary = error instanceof UnrecognisedError && error.holds === 'no text';
-        yield error instanceof HistoryError && !isBinary ? await addStarterMap(broken, read, options) : broken;
+        yield error instanceof HistoryError && !isBinary ? await addStarterMap(broken, file, options) : broken;
       }
     }
   }
@@ -77,23 +74,18 @@ export async function* checkFiles(
   if (first === undefined || !isComplete) return;
   const name =
     paths.length === 1 ? paths.join() : `${first.path}${others.length === 0 ? '' : ` and ${others.length} more`}`;
-  try {
-    const read: RereadableHistory = async (flags) => {
-      // The parts were already parsed with the user's own flags.
-      if (flags === options) return joinParts(toJoin, flags);
-      const parts: NamedHistory[] = [];
-      for (const { path, read } of toJoin) parts.push({ ...(await read(flags)), path });
-      return joinParts(parts, flags);
-    };
-    yield await addStarterMap(await checkRun(first.path, read, options, name, startedMs), first.read, options);
-  } catch (error) {
-    if (!(error instanceof HistoryError)) throw error;
-    yield await addStarterMap(
-      buildBrokenResult(name, error.message, performance.now() - startedMs),
-      first.read,
-      options,
-    );
-  }
+  const checked = await checkRun(first.path, async () => joinParts(toJoin, options), options, name, startedMs).catch(
+    (error: unknown) => {
+      if (!(error instanceof HistoryError)) throw error;
+      return buildBrokenResult(name, error.message, performance.now() - startedMs);
+    },
+  );
+  yield await addStarterMap(checked, first, options);
+}
+
+function readFile({ path, bytes }: HistoryFile, options: ReadHistoryOptions): Promise<RawHistory> {
+  if (path === STANDARD_INPUT) return readRawHistory(process.stdin, options, 'standard input');
+  return readRawHistory(bytes === undefined ? path : createReadStream(bytes), options, path);
 }
 
 function describeFailure(error: unknown, path: string): string {
@@ -101,28 +93,20 @@ function describeFailure(error: unknown, path: string): string {
   return `${path}: ${error instanceof Error && error.name === 'FullHeapError' ? error.message : `the check failed: ${error}`}`;
 }
 
-/** Offers a map for a refused file, unless the user has one, or the refusal came from the user's own model. */
-async function addStarterMap(
-  checked: CheckedFile,
-  read: RereadableHistory,
-  options: FileCheckOptions,
-): Promise<CheckedFile> {
-  const isFromUserModel = typeof options.model === 'object' && checked.ops > 0;
-  if (checked.error === null || options.map !== undefined || isFromUserModel) return checked;
-  const starterMap = await buildStarterMap(read, options, typeof options.model === 'object');
-  return starterMap === null ? checked : { ...checked, starterMap };
-}
-
 /**
- * Parses one file of a joined run. If that fails, the flags that the error suggests are tried on parsing only, because
- * a part cannot be judged alone.
+ * Offers a map for a refused file, unless the user has one, or the refusal came from the user's own model. That takes
+ * the file's first records, which standard input no longer has.
  */
-async function readPart(read: RereadableHistory, options: FileCheckOptions): Promise<RawHistory> {
-  const reread = createReread(read, options, performance.now());
-  return read(options).catch(async (error: unknown) => {
-    if (error instanceof HistoryError) await verifyAdvice(error, reread);
-    throw error;
-  });
+async function addStarterMap(checked: CheckedFile, file: HistoryFile, options: FileCheckOptions): Promise<CheckedFile> {
+  const isFromUserModel = typeof options.model === 'object' && checked.ops > 0;
+  if (checked.error === null || options.map !== undefined || isFromUserModel || file.path === STANDARD_INPUT)
+    return checked;
+  const starterMap = await buildStarterMap(
+    (flags) => readFile(file, flags),
+    options,
+    typeof options.model === 'object',
+  );
+  return starterMap === null ? checked : { ...checked, starterMap };
 }
 
 function joinParts(parts: readonly NamedHistory[], { columns }: ParserOptions): RawHistory {

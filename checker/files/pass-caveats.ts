@@ -6,15 +6,16 @@
 import type { ReadHistory } from '../../history/formats/file-history.ts';
 import { formatNames } from '../../history/lists.ts';
 import type { FileTraits } from '../../history/notation.ts';
+import type { Json } from '../../history/operation.ts';
+import { putsValue } from '../../history/operation-names.ts';
 import { because, type Reason } from '../../history/reasons/reason.ts';
-import { judge } from '../judge.ts';
 import type { JudgeOptions } from '../judge-options.ts';
+import { shortJson } from '../models/history-model.ts';
 import { EXCLUSION_UNCHECKED } from '../models/lease/lease.ts';
 import { findBuiltInModel, modelTraits } from '../models/registry.ts';
 import { findClientsWithoutFinalRead } from '../models/whole/final-reads.ts';
 import type { Verdict } from '../verdict.ts';
 
-const LOSS_CHECK_TIME_MS = 5000;
 const CLIENTS_SHOWN_MAX = 5;
 
 /** What the reader kept from the model. */
@@ -26,11 +27,7 @@ export function listUnjudgedParts({ unjudgedFields, splitTransactions }: FileTra
   ].flatMap((what) => (what ? because('partly-judged', { what }) : []));
 }
 
-export async function listPassCaveats(
-  history: ReadHistory,
-  { model }: Verdict,
-  options: JudgeOptions,
-): Promise<string[]> {
+export function listPassCaveats(history: ReadHistory, { model }: Verdict, options: JudgeOptions): string[] {
   const { holds: dataType, finalReads } = modelTraits(model);
   // Without a hold time, only a lease's fencing tokens were checked.
   if (findBuiltInModel(model)?.acceptedOptions?.includes('holdMs') && options.holdMs === undefined)
@@ -44,13 +41,16 @@ export async function listPassCaveats(
     );
     return names.length === 0 ? [] : [`there is no final read of ${formatNames(names, CLIENTS_SHOWN_MAX)}`];
   }
-  // If the test drained a queue, look for lost elements. A model with repeated final reads has done so already.
+  // A model with repeated final reads has looked for lost elements.
   if (!history.notation?.traits?.drained || finalReads === 'repeated') return [];
-  const { anomalies } = await judge(history.operations, {
-    model: 'total-queue',
-    drained: true,
-    timeMs: LOSS_CHECK_TIME_MS,
-  });
-  const lost = anomalies.find(({ shape }) => shape === 'never-taken')?.argument[0]?.text;
-  return lost === undefined ? [] : [`${lost} If the drain emptied the queue, that is a violation: --model total-queue`];
+  const identify = (key: string | null, element: Json): string => JSON.stringify([key, element]);
+  const taken = new Set(
+    history.operations.flatMap(({ f, key, result }) => (putsValue(f) ? [] : identify(key, result))),
+  );
+  const left = history.operations.find(
+    ({ f, key, value, outcome }) => putsValue(f) && outcome === 'ok' && !taken.has(identify(key, value)),
+  );
+  return left === undefined
+    ? []
+    : [`${shortJson(left.value)} never came out; if the drain emptied the queue, check that with --model total-queue`];
 }

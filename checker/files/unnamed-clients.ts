@@ -4,7 +4,7 @@
  */
 
 import type { Notation } from '../../history/notation.ts';
-import { because, buildVerdictReasons, hasReason, reasonsOf } from '../../history/reasons/reason.ts';
+import { because, buildVerdictReasons, reasonsOf } from '../../history/reasons/reason.ts';
 import { boundsOf, type Expectation, isIsolationExpectation, isWeakConsistency } from '../expectations.ts';
 import type { Verdict } from '../verdict.ts';
 
@@ -16,11 +16,6 @@ const claimsSessionLevel = ({ isolation }: Verdict): boolean =>
   isolation !== undefined &&
   !isolation.holds.includes('strict-serializable') &&
   isolation.holds.some(isSessionGuarantee);
-
-/** Whether a corrected verdict would say more if the file named its clients. */
-export const needsClientNames = (verdict: Verdict): boolean =>
-  claimsSessionLevel(verdict) ||
-  (hasReason(verdict, 'levels-undecided') && (verdict.judging?.expect ?? []).some(isSessionGuarantee));
 
 /**
  * If the clients are unnamed, a pass of an expected session guarantee becomes unknown. A violation stands, because

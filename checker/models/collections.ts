@@ -34,12 +34,10 @@ import { decideFirst } from '../porcupine-ts/src/search/decide.ts';
 import { createGeneralSearch } from '../porcupine-ts/src/search/general.ts';
 import { interpretRefusedInsertions } from '../refusals.ts';
 import {
-  type AlternativeInterpretation,
   acceptAnyForm,
   createOperationError,
   type HistoryModel,
   partitionByKey,
-  suggestEventualModel,
   type TranslatedOperation,
 } from './history-model.ts';
 import { ANSWER, ARGUMENT, ARGUMENT_AND_ANSWER } from './judged-parts.ts';
@@ -59,7 +57,7 @@ export const setModel: HistoryModel = {
     if (operation.f !== 'contains') return checkListReadForm(operation);
     return parseBooleanResult(operation.result) === null ? 'true or false' : null;
   },
-  alternatives: [suggestEventualModel('g-set'), suggestEventualModel('set-full')],
+  weakerModels: 'if reads need only be eventually consistent, pass --model g-set or set-full',
   explainers: { scanners: [findSetAnomalies], classifyCore: classifySetCore },
   functions: SET,
   acceptedOptions: ['initial', 'nilReads'],
@@ -132,22 +130,14 @@ export function readResultsOf(operations: readonly Operation[]): Json[] {
   return operations.filter(({ f, outcome }) => f === 'read' && outcome === 'ok').map(({ result }) => result);
 }
 
-const IN_ANY_ORDER: AlternativeInterpretation = {
-  options: { model: 'unordered-queue' },
-  note: 'a violation only if the queue guarantees an order; without one it passes: --model unordered-queue',
-};
-
-const AT_LEAST_ONCE: AlternativeInterpretation = {
-  options: { model: 'total-queue' },
-  note: 'no element was lost; if the queue guarantees only that, it passes: --model total-queue',
-};
+const AT_LEAST_ONCE = 'if the queue promises only to lose nothing, pass --model total-queue';
 
 export const queueModel: HistoryModel = {
   ...buildQueueFields(QUEUE),
   name: 'queue',
   summary: 'a queue: first in, first out',
   traits: { ...TOTAL_ORDER_TRAITS, holds: 'queue', readBack: 'value' },
-  alternatives: [IN_ANY_ORDER, AT_LEAST_ONCE],
+  weakerModels: `if elements may come out in any order, pass --model unordered-queue; ${AT_LEAST_ONCE}`,
   explainers: createQueueExplainers(OLDEST_FIRST),
   createStateMachine: () => partitionByKey(queue()),
 };
@@ -249,7 +239,7 @@ export const unorderedQueueModel: HistoryModel = {
   name: 'unordered-queue',
   summary: 'a queue that returns each element once, in any order',
   traits: { ...TOTAL_ORDER_TRAITS, holds: 'queue', readBack: 'value' },
-  alternatives: [AT_LEAST_ONCE],
+  weakerModels: AT_LEAST_ONCE,
   explainers: createQueueExplainers(ANY_ORDER),
   createStateMachine: () => partitionByKey(unorderedQueue),
 };

@@ -21,7 +21,6 @@ import {
   ModelError,
   partitionByKey,
   shortJson,
-  suggestEventualModel,
   type TranslatedOperation,
 } from './history-model.ts';
 import { ANSWER, ARGUMENT, ARGUMENT_AND_ANSWER, ARGUMENT_AND_FLAG } from './judged-parts.ts';
@@ -42,11 +41,9 @@ export const counterModel: HistoryModel = {
   expectedForm({ f, result }) {
     if (f !== 'read' && f !== 'add-and-get') return null;
     if (typeof result === 'number' || (f === 'read' && result === null)) return null;
-    return isBigNumber(result)
-      ? { text: 'a number, but this has too many digits; --model pn-counter is exact', model: 'pn-counter' }
-      : 'a number';
+    return isBigNumber(result) ? 'a number, but this has too many digits; --model pn-counter is exact' : 'a number';
   },
-  alternatives: [suggestEventualModel('pn-counter')],
+  weakerModels: 'if reads need only be eventually consistent, pass --model pn-counter',
   explainers: { byRecounting: confirmByRecounting, classifyCore: classifyCounterCore },
   functions: COUNTER,
   acceptedOptions: ['initial', 'nilReads'],
@@ -126,7 +123,6 @@ function requireExactSums(operations: readonly Operation[]): void {
     throw new ModelError(
       'these amounts have too many digits for the model counter to add them exactly; --model pn-counter is exact, but judges only final reads',
       index,
-      'pn-counter',
     );
   };
   const sums = new Map<string | null, { size: number; places: number }>();

@@ -19,20 +19,11 @@ import type { ModelTraits } from './traits.ts';
 export class ModelError extends Error {
   override readonly name = 'ModelError';
   readonly operation: number | null;
-  /** The built-in model that the message recommends instead. */
-  readonly suggestedModel: string | undefined;
 
-  constructor(message: string, operation: number | null = null, suggestedModel?: string) {
+  constructor(message: string, operation: number | null = null) {
     super(message);
     this.operation = operation;
-    this.suggestedModel = suggestedModel;
   }
-}
-
-/** An expected form whose text recommends another model, which takes the answer as it is. */
-export interface FormWithSuggestion {
-  readonly text: string;
-  readonly model: string;
 }
 
 /** An operation in the checker's form. `output` is undefined if the result is unknown. */
@@ -40,29 +31,6 @@ export interface TranslatedOperation {
   readonly input: unknown;
   readonly output: Value | undefined;
 }
-
-/**
- * Options to try on a file with a violation: another tool's default, or a weaker model that the user may have meant.
- */
-export interface AlternativeInterpretation {
-  readonly options: JudgeOptions;
-  /** The history as this interpretation reads it. It is tried only if that changes an operation. */
-  rewrite?(operations: readonly Operation[]): readonly Operation[];
-  /** The note to show if the file passes with these options. */
-  readonly note: string;
-}
-
-export const NIL_AS_UNKNOWN: AlternativeInterpretation = {
-  options: { nilReads: 'any' },
-  note:
-    'a violation only if a read of nil found nothing; ' +
-    'if its result is unknown, as in Knossos, it passes: --nil-reads any',
-};
-
-export const suggestEventualModel = (model: string): AlternativeInterpretation => ({
-  options: { model },
-  note: `a violation only if reads must be up to date; as an eventually consistent store it passes: --model ${model}`,
-});
 
 export interface InterpretedAnswers {
   readonly operations: readonly Operation[];
@@ -96,8 +64,9 @@ export interface NamedModel {
    * For a successful operation whose answer has the wrong form, what was expected, such as "a number"; otherwise null.
    * The model never gets such an answer: see malformed.ts.
    */
-  expectedForm(operation: Operation): string | FormWithSuggestion | null;
-  readonly alternatives?: readonly AlternativeInterpretation[];
+  expectedForm(operation: Operation): string | null;
+  /** Weaker models of the same functions. A violation names them if the user did not choose this one. */
+  readonly weakerModels?: string;
   /**
    * The options that it uses; others are refused. `isolation`, `sessions` and `jobs` mean that `--expect` may name an
    * isolation level, a weak consistency model of registers, or a job guarantee.

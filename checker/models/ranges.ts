@@ -14,8 +14,8 @@ import {
   recordedEndOf,
   recordedLimitOf,
 } from '../../history/declarations/keys-and-values.ts';
-import type { Json, Operation } from '../../history/operation.ts';
-import { type AlternativeInterpretation, createOperationError, shortJson } from './history-model.ts';
+import type { Operation } from '../../history/operation.ts';
+import { createOperationError, shortJson } from './history-model.ts';
 
 const END_FORM = 'the first key beyond the range, or null if the range goes on to the last key';
 /** In some stores these mean "to the last key", and in others "only this key". */
@@ -97,54 +97,3 @@ function requireOneKeyOrder(calls: readonly Operation[], operations: readonly Op
   if (!isOrderKnown && text === undefined && open !== undefined)
     throw createOperationError(open, 'does not show whether its keys are ordered as texts or as numbers', 'an end');
 }
-
-const withEnd = (call: Operation, end: Json): Operation => ({
-  ...call,
-  value: Array.isArray(call.value) ? call.value.with(0, end) : end,
-});
-
-/** Some stores include the end in the range. */
-export const INCLUSIVE_END: AlternativeInterpretation = {
-  options: {},
-  rewrite: (operations) =>
-    operations.map((call) => {
-      const end = recordedEndOf(call);
-      if (typeof end === 'number') return withEnd(call, end + 1);
-      return typeof end === 'string' && !isNumericKey(end) ? withEnd(call, `${end}\0`) : call;
-    }),
-  note: 'a violation only if a range excludes its end; if it includes it, it passes: record the first key beyond the range as its end',
-};
-
-/** Some stores, such as LevelDB, call the end of a range its limit. With numbers for keys, the two look alike. */
-export const LIMIT_AS_END: AlternativeInterpretation = {
-  options: {},
-  rewrite: (operations) =>
-    operations.map((call) => {
-      const limit = recordedLimitOf(call);
-      return limit !== null && recordedEndOf(call) === null ? { ...call, value: limit } : call;
-    }),
-  note: 'a violation only if the limit of a scan counts keys; if it is the end of the range, it passes: record it as the value',
-};
-
-/** A call with a key and no end may have asked for the keys that begin with it. */
-export const PREFIX_INSTEAD_OF_NO_END: AlternativeInterpretation = {
-  options: {},
-  rewrite: (operations) =>
-    operations.map((call) => {
-      if (call.key === null || recordedEndOf(call) !== null) return call;
-      return withEnd(call, `${call.key}\u{10ffff}`);
-    }),
-  note: 'a violation only if a range without an end goes on to the last key; if its key is a prefix, it passes: record the first key beyond that prefix as its end',
-};
-
-/** The longest answers may have been cut off by a limit that the history does not show. */
-export const UNRECORDED_LIMIT: AlternativeInterpretation = {
-  options: {},
-  rewrite(operations) {
-    const countKeys = (call: Operation): number => (readsManyKeys(call) ? listReads(call).length : 0);
-    const limit = operations.reduce((most, call) => Math.max(most, countKeys(call)), 1);
-    const mayBeCut = (call: Operation): boolean => countKeys(call) === limit && !Array.isArray(call.value);
-    return operations.map((call) => (mayBeCut(call) ? { ...call, value: [call.value, limit] } : call));
-  },
-  note: 'a violation only if no scan was cut off by a limit; with a limit it passes: record it in a field "limit"',
-};

@@ -16,6 +16,7 @@ import { type Json, KEY_ABSENT_ERROR, type Operation } from '../../history/opera
 import {
   CAS_REGISTER,
   collectFunctionNames,
+  isRead,
   isReadOnly,
   KV,
   PUT_IF_VERSION,
@@ -40,7 +41,6 @@ import {
   type HistoryModel,
   ModelError,
   type NamedModel,
-  NIL_AS_UNKNOWN,
   partitionByKey,
   shortJson,
   stripColon,
@@ -80,7 +80,6 @@ const registerModel: HistoryModel = {
   traits: { ...TOTAL_ORDER_TRAITS, holds: 'value', readBack: 'value' },
   reads: { read: ANSWER, write: ARGUMENT },
   expectedForm: acceptAnyForm,
-  alternatives: [NIL_AS_UNKNOWN],
   explainers: { scanners: [findRegisterAnomalies] },
   functions: REGISTER,
   acceptedOptions: ['initial', 'nilReads', 'sessions'],
@@ -268,6 +267,9 @@ function detectModel(operations: readonly Operation[]): HistoryModel | WholeMode
   const recognised = WHOLE_MODELS.find((model) => model.recognises?.(operations));
   if (recognised !== undefined) return recognised;
   const used = [...collectFunctionNames(operations)];
+  // Maps and lists may be registers, sets, counters or accounts.
+  if (used.every(isRead) && operations.some(({ result }) => typeof result === 'object' && result !== null))
+    throw new ModelError('reads alone do not show what the store holds: name its model, as in --model bank');
   const candidates = LINEARIZABLE_MODELS.filter((model) => used.every((f) => supportsFunction(model, f)));
   const fitting =
     candidates.find((model) => model.recognises?.(operations) ?? true) ??

@@ -72,8 +72,7 @@ export const fencedLockModel: HistoryModel = {
   reads: { acquire: ARGUMENT_AND_ANSWER, release: ARGUMENT_AND_FLAG },
   expectedForm({ f, result }) {
     if (f !== 'acquire' || result === false || typeof unquoteToken(result) === 'number') return null;
-    if (isToken(result))
-      return { text: 'a token of at most 15 digits; --model lease compares longer ones', model: 'lease' };
+    if (isToken(result)) return 'a token of at most 15 digits; --model lease compares longer ones';
     return `the fencing token, a number, or false${result === true ? ' (a lock without tokens needs --workload lease)' : ''}`;
   },
   explainers: { scanners: [findTwoHolders, findTokensNotHigher], classifyCore: classifyLockCore },

@@ -37,6 +37,5 @@ function createListAppendError({ index, f }: Operation, step: Json): ModelError 
   return new ModelError(
     `operation ${index} (${f}) has the step ${shortJson(step)}: this looks like Elle's list-append, which has a model of its own: --model list-append`,
     index,
-    'list-append',
   );
 }

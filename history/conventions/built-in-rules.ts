@@ -31,7 +31,8 @@ export const createBuiltInRules = (model: string): RunRules => ({
     const notes = [...resolveEchoes(run, model), ...applyConventions(run, /^auto$|\bset\b/.test(model))];
     const mayBeKv = (model === 'auto' || model === 'kv') && expect.every((level) => level === 'linearizable');
     const resolved = resolveDataFields(run, mayBeKv);
-    const convert = isKafka(run.operations) ? convertKafkaToLog : expandDrains;
-    return { ...resolved, ...convert({ ...resolved, notes: [...notes, ...resolved.notes] }) };
+    const history = { ...resolved, notes: [...notes, ...resolved.notes] };
+    if (isKafka(history)) return { ...history, ...convertKafkaToLog(history) };
+    return run.functions.has('drain') ? { ...history, ...expandDrains(history) } : history;
   },
 });

@@ -27,6 +27,8 @@ import { sameJson } from '../same-json.ts';
 import { ProvisionalCalls } from './replies/provisional-calls.ts';
 import { resolveReplies } from './replies/resolve.ts';
 import { isConditional, isKnownFunction, readResult, SIGNAL } from './replies/signals.ts';
+import { HTTP_OK, isOutcomeWordOr200 } from './replies/statuses.ts';
+import { isNotFoundWord } from './workloads/conventions.ts';
 
 /** For these functions, a value of "" means that there is no argument. */
 const FUNCTIONS_WITHOUT_TEXT: ReadonlySet<string> = new Set(['delete', 'acquire', 'release', 'inc', 'dec', 'generate']);
@@ -74,9 +76,12 @@ export class CallRewriter extends ProvisionalCalls implements CallReader {
         .error(
           `${shortJson(invokedValue)} is a [key value] tuple, but the operation on ${formatLocation(keylessLine)} has no key: add it`,
         )
-        .advising(', or pass --no-tuples', { tuples: false });
+        .advising(', or pass --no-tuples');
     const f = name !== 'txn' && isStepList(argument) ? 'txn' : name;
-    if (f !== name) this.builder.audit.assume(TAKEN_AS_TXN_NOTE, this.fields.line);
+    if (f !== name) {
+      this.builder.audit.assume(TAKEN_AS_TXN_NOTE, this.fields.line);
+      this.builder.functions.set(f, f);
+    }
     // Preprocessed histories have a read's result as its argument.
     const hasArgument = !isRead(f) || (shape === PLAIN_SHAPE && Array.isArray(argument));
     operation.f = f;
@@ -86,6 +91,36 @@ export class CallRewriter extends ProvisionalCalls implements CallReader {
   }
 
   readCompletion(
+    operation: MutableOperation,
+    given: ReportedOutcome | null,
+    invokedValue: Json,
+    isType: boolean,
+  ): void {
+    this.#readCompletion(operation, given, invokedValue, isType);
+    this.#noteAnswer(operation);
+  }
+
+  readOperation(operation: MutableOperation, given: ReportedOutcome | null): ReportedOutcome | null {
+    const reported = this.#readOperation(operation, given);
+    this.#noteAnswer(operation);
+    return reported;
+  }
+
+  #noteAnswer({ f, outcome, result, error }: MutableOperation): void {
+    const { answers } = this;
+    if (error !== null && isRead(f) && parseOutcome(error) === 'absent') answers.add('missing key');
+    if (result === null) {
+      if (outcome === 'ok' && f === 'get') answers.add('nil');
+      return;
+    }
+    if (typeof result !== 'string' && result !== 0 && result !== HTTP_OK) return;
+    const isInResultField = this.fields.record[FIELD.result] !== undefined;
+    if (isBlank(result) && !(isInResultField && isRead(f))) answers.add('blank');
+    if (isInResultField && isOutcomeWordOr200(result)) answers.add('status');
+    if (isNotFoundWord(result)) answers.add('not-found word');
+  }
+
+  #readCompletion(
     operation: MutableOperation,
     given: ReportedOutcome | null,
     invokedValue: Json,
@@ -102,8 +137,8 @@ export class CallRewriter extends ProvisionalCalls implements CallReader {
     const value = fields.record[FIELD.value];
     const resultField = readResult(fields, f);
     const rawResult = reported === 'absent' ? null : (resultField ?? value);
-    if (resultField !== undefined && reported !== 'absent' && returnsFoundValue(f))
-      this.replies.valueFields[index] = extractResult(this.dialect.shape, f, invokedValue, value ?? null);
+    if (resultField !== undefined && (value ?? null) !== null && reported !== 'absent' && returnsFoundValue(f))
+      this.replies.valueFields[index] = extractResult(this.dialect.shape, f, invokedValue, value as Json);
     const result = rawResult === undefined ? null : builder.requireResult(f, invokedValue, rawResult);
     if (rawResult === undefined && (signals & SAYS_NO) === 0) builder.noteMissingResult(f);
     if (f === 'txn') {
@@ -118,7 +153,7 @@ export class CallRewriter extends ProvisionalCalls implements CallReader {
     if (!mayBeEcho || builder.echoes.observe(operation, result)) operation.result = result;
   }
 
-  readOperation(operation: MutableOperation, given: ReportedOutcome | null): ReportedOutcome | null {
+  #readOperation(operation: MutableOperation, given: ReportedOutcome | null): ReportedOutcome | null {
     const { builder, fields } = this;
     const { f, index, completedAt } = operation;
     const isOrdealExport = this.dialect.records === 'own operations';

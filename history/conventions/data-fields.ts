@@ -3,14 +3,11 @@
  * read. The others are listed in the history's traits, so that a pass can name them.
  */
 
-import { splitIntoWords } from '../formats/doubts/unread-fields.ts';
+import { isDataName } from '../formats/doubts/unread-fields.ts';
 import { listUnjudgedFields, type RawHistory } from '../formats/file-history.ts';
 import { describeIgnoredFields } from '../formats/read-audit.ts';
 import { adoptAnswerFields } from './workloads/answer-fields.ts';
 import { adoptVersions } from './workloads/versions.ts';
-
-const DATA_WORD =
-  /^(?:ver(?:sion)?|rev(?:ision)?|etag|prev(?:ious)?|old|replaced|existed|deleted|removed|current|actual|expected|if)$/;
 
 /** Changes the operations in place. */
 export function resolveDataFields(history: RawHistory, mayBeKv: boolean): RawHistory {
@@ -30,7 +27,5 @@ export function resolveDataFields(history: RawHistory, mayBeKv: boolean): RawHis
       ...notes.flatMap((note) => (note === outdated ? describeIgnoredFields(stillIgnored, isTable) || [] : note)),
     ];
   }
-  const isData = (name: string): boolean =>
-    !adopted.includes(name) && splitIntoWords(name).some((word) => DATA_WORD.test(word));
-  return listUnjudgedFields({ ...history, notes }, isData);
+  return listUnjudgedFields({ ...history, notes }, (name) => !adopted.includes(name) && isDataName(name));
 }

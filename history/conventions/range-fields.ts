@@ -9,8 +9,7 @@ import { isWatch } from '../declarations/watches.ts';
 import type { HistoryBuilder } from '../formats/builder/builder.ts';
 import { addColumnsAdvice } from '../formats/dialect/columns.ts';
 import { FIELD, guessField } from '../formats/dialect/field-names.ts';
-import { findPositions, hasContent } from '../formats/doubts/doubt.ts';
-import { splitIntoWords, type UnreadField } from '../formats/doubts/unread-fields.ts';
+import { findPositions, hasContent, splitIntoWords, type UnreadField } from '../formats/doubts/unread-fields.ts';
 import { HistoryError } from '../formats/format.ts';
 import type { Json, MutableOperation, Operation } from '../operation.ts';
 

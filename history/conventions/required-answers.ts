@@ -5,15 +5,11 @@
 
 import { declaresRole } from '../declarations/questions.ts';
 import type { RawHistory } from '../formats/file-history.ts';
-import { endTimeOf, type Json, type Operation } from '../operation.ts';
-import { isRead } from '../operation-names.ts';
 
 const answersByRole = declaresRole('asks', 'issues');
-/** Their answer is optional, and is judged if there is one. On a lost key it equals the argument. */
-const ACCUMULATING = ['inc', 'dec', 'append'];
 
 /** Changes the operations in place, and returns notes for the user. */
-export function resolveEchoes({ echoes, operations, functions, reading }: RawHistory, model: string): string[] {
+export function resolveEchoes({ echoes, functions, reading }: RawHistory, model: string): string[] {
   // An export states each answer that equals its argument.
   if (echoes === undefined || reading?.records === 'own events') return [];
   const isLog = model === 'log' || functions.has('poll');
@@ -26,24 +22,8 @@ export function resolveEchoes({ echoes, operations, functions, reading }: RawHis
   if (echoes.hasAnswers('inc') || echoes.hasAnswers('dec')) for (const f of ['inc', 'dec']) echoes.takeAsAnswers(f);
   echoes.takeAsAnswers('echo');
   return [...echoes.calls].flatMap(([f, calls]) => {
-    const fact = `every completion of ${f} repeats its argument`;
-    if (mustAnswer(f)) {
-      echoes.takeAsAnswers(f);
-      return calls.length > 1 ? `${fact}, which is taken as its answer` : [];
-    }
-    return ACCUMULATING.includes(f) && !showsAccumulation(operations, calls)
-      ? `${fact}, so it is taken to have no answer; if these are answers, put them in a field "result"`
-      : [];
+    if (!mustAnswer(f)) return [];
+    echoes.takeAsAnswers(f);
+    return calls.length > 1 ? `every completion of ${f} repeats its argument, which is taken as its answer` : [];
   });
-}
-
-/** Whether a read after one of the calls found more than any single argument, which these calls never answered. */
-function showsAccumulation(operations: readonly Operation[], calls: readonly Operation[]): boolean {
-  const firstEnds = new Map<Operation['key'], number>();
-  for (const call of calls) firstEnds.set(call.key, Math.min(endTimeOf(call), firstEnds.get(call.key) ?? Infinity));
-  const args = new Set<Json>(operations.map(({ value }) => value));
-  return operations.some(
-    ({ f, key, outcome, result, invokedAt }) =>
-      isRead(f) && outcome === 'ok' && result && !args.has(result) && invokedAt > (firstEnds.get(key) ?? Infinity),
-  );
 }

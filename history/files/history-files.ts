@@ -21,15 +21,16 @@ export interface HistoryFile {
 const FILES_MAX = 100_000;
 const DEPTH_MAX = 20;
 const SLASH_BYTE = 47;
-/** Files that Jepsen writes next to history.edn. They either duplicate the history or do not contain it. */
-const BESIDE_HISTORY_EDN = new Set([
-  'history.txt',
-  'jepsen.log',
-  'results.edn',
-  'test.edn',
-  'test.jepsen',
-  'test.fressian',
-]);
+/** What shows that a folder without history.edn is a run of Jepsen's, such as an interrupted one. */
+const JEPSEN_FILE = /^(?:jepsen\.log|results\.edn|test\.(?:jepsen|fressian))(?:\.gz)?$/;
+
+/** The one file that stands for the folder of a run. All others there repeat parts of its history, or hold none. */
+function findHistoryOfRun(names: readonly Buffer[]): Buffer | undefined {
+  const isRun = names.some((name) => JEPSEN_FILE.test(name.toString()));
+  return ['history.edn', ...(isRun ? ['history.txt', 'jepsen.log'] : [])]
+    .flatMap((wanted) => names.filter((name) => name.toString().replace(/\.gz$/, '') === wanted))
+    .at(0);
+}
 
 /** The given files, plus the contents of the given folders sorted by name. Throws HistoryError for a missing path. */
 export function listHistoryFiles(paths: readonly string[]): HistoryFile[] {
@@ -63,16 +64,15 @@ export function distinctFiles(files: readonly HistoryFile[]): HistoryFile[] {
 function addFolder(folder: Buffer, files: HistoryFile[], depth: number): void {
   if (depth > DEPTH_MAX) throw new HistoryError(`${folder}: folders are nested deeper than ${DEPTH_MAX} levels`);
   const names = readdirSync(folder, { encoding: 'buffer' }).sort(Buffer.compare);
-  const isJepsenRun = names.some((name) => /^history\.edn(\.gz)?$/.test(name.toString()));
-  for (const bytes of names) {
+  const history = findHistoryOfRun(names);
+  for (const bytes of history === undefined ? names : [history]) {
     const name = bytes.toString();
     if (name.startsWith('.')) continue;
     const rawPath = Buffer.concat([folder, Buffer.from(folder.at(-1) === SLASH_BYTE ? '' : '/'), bytes]);
     const path = normalize(rawPath.toString());
     // Do not follow links to folders, or the run that Jepsen's `latest` points to would be judged twice.
     if (lstatSync(rawPath, { throwIfNoEntry: false })?.isDirectory() === true) addFolder(rawPath, files, depth + 1);
-    else if (isFile(rawPath) && !(isJepsenRun && BESIDE_HISTORY_EDN.has(name.replace(/\.gz$/, ''))))
-      files.push({ path, named: false, ...(isUtf8(rawPath) ? {} : { bytes: rawPath }) });
+    else if (isFile(rawPath)) files.push({ path, named: false, ...(isUtf8(rawPath) ? {} : { bytes: rawPath }) });
     if (files.length > FILES_MAX) throw new HistoryError(`${folder}: more than ${FILES_MAX} files`);
   }
 }

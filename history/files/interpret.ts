@@ -9,14 +9,15 @@ import { listUnjudgedFields, type RawHistory, type ReadHistory } from '../format
 import { HistoryError } from '../formats/format.ts';
 import { LITERAL_RULES } from '../formats/literal.ts';
 import { FORMATS } from '../formats/registry.ts';
-import type { Operation } from '../operation.ts';
 
 /** These formats share a syntax, so a file's content may not distinguish them. */
 const EDN_FORMATS = /^(?:jepsen-edn|knossos-edn|porcupine-kv)$/;
 
-/** The servers behind Porcupine's files return "" for a key that was never written. */
-const fitsPorcupineKv = ({ f, outcome, result }: Operation): boolean =>
-  f === 'put' || f === 'append' || (f === 'get' && (outcome !== 'ok' || result !== null));
+/** The servers behind Porcupine's files return "" for a key that was never written, and never say that it is missing. */
+const fitsPorcupineKv = ({ functions, answers, reading }: RawHistory): boolean =>
+  functions.values().every((f) => f === 'get' || f === 'put' || f === 'append') &&
+  !(['nil', 'missing key', 'not-found word'] as const).some((kind) => answers?.has(kind)) &&
+  (reading?.fields.found ?? reading?.fields.absent) === undefined;
 
 /** A built-in model is given by its name. */
 export const chooseRules = (model: unknown = 'auto'): RunRules =>
@@ -31,13 +32,13 @@ export function interpretHistory(
   name?: string,
 ): ReadHistory {
   const { format: requestedFormat = 'auto', model, expect = [] } = options;
-  const { operations, reading: dialect } = raw;
+  const { reading: dialect } = raw;
   try {
     // These fields are working data of the reader, and are left out of the result.
-    const { functions, unread, echoes, clearedBlanks, ...history } = chooseRules(model).finishRun(raw, expect);
+    const { functions, unread, answers, echoes, clearedBlanks, ...history } = chooseRules(model).finishRun(raw, expect);
     const notes = [...history.notes];
     const isKeyedEdn = dialect?.syntax === 'EDN' && dialect.keyed && isEventDialect(dialect);
-    const detected = isKeyedEdn && operations.every(fitsPorcupineKv) ? 'porcupine-kv' : history.format;
+    const detected = isKeyedEdn && fitsPorcupineKv(raw) ? 'porcupine-kv' : history.format;
     const format = EDN_FORMATS.test(requestedFormat) && EDN_FORMATS.test(detected) ? requestedFormat : detected;
     if (requestedFormat !== 'auto' && requestedFormat !== format)
       notes.unshift(`--format ${requestedFormat} does not fit the file, which was read as ${format}`);

@@ -8,7 +8,7 @@
  */
 
 import { hasKeys } from '../formats/dialect/shapes.ts';
-import { joinUnread } from '../formats/doubts/find-doubts.ts';
+import { joinUnread } from '../formats/doubts/unread-fields.ts';
 import { Echoes } from '../formats/echoes.ts';
 import type { RawHistory } from '../formats/file-history.ts';
 import { createLocators, findLocation } from '../formats/file-history.ts';
@@ -88,6 +88,7 @@ export function joinHistories(all: readonly [NamedHistory, ...NamedHistory[]]): 
       files.flatMap(({ echoes }) => echoes ?? []),
       (operation) => copies.get(operation) ?? operation,
     ),
+    answers: new Set(all.flatMap(({ answers }) => [...(answers ?? [])])),
     judging: all.find(({ judging }) => judging)?.judging ?? null,
     notes: [
       `${all.length} files were judged as one run; their times must come from one clock`,
@@ -113,8 +114,8 @@ function requireConsistentKeys(files: readonly NamedHistory[]): void {
   const plain = files.find(({ operations }) => operations.some(({ key, outcome }) => key === null && outcome === 'ok'));
   if (keyed && plain)
     throw new HistoryError(`the values of ${keyed.path} seem to hold keys, and those of ${plain.path} do not`)
-      .advising('; if all do, pass --tuples', { tuples: true })
-      .advising('; if none do, pass --no-tuples', { tuples: false });
+      .advising('; if all do, pass --tuples')
+      .advising('; if none do, pass --no-tuples');
 }
 
 /** One client's answers may all be 0 or "". They are answers if the same function returns values in another file. */

@@ -34,7 +34,11 @@ export async function readHistory(source: string | Readable, options: ReadHistor
 }
 
 /** The first half of `readHistory`, for a file that may hold only a part of its run. */
-export async function readRawHistory(source: string | Readable, options: ReadHistoryOptions = {}): Promise<RawHistory> {
+export async function readRawHistory(
+  source: string | Readable,
+  options: ReadHistoryOptions = {},
+  name = typeof source === 'string' ? source : undefined,
+): Promise<RawHistory> {
   const requestedFormat = parseFormatName(options.format ?? 'auto');
   const reader = new HistoryReader(options, chooseRules(options.model));
   try {
@@ -46,7 +50,7 @@ export async function readRawHistory(source: string | Readable, options: ReadHis
     const error =
       thrown instanceof HistoryError ? thrown : new HistoryError(describeSystemError(code, thrown as Error));
     if (reader.parseSummary !== null) PARSE_SUMMARY_BY_ERROR.set(error, reader.parseSummary);
-    throw typeof source === 'string' ? error.in(source) : error;
+    throw error.in(name);
   } finally {
     if (typeof source !== 'string') source.destroy();
   }

@@ -58,12 +58,18 @@ export function createUnrecognisedError(head: Buffer, signs: SignsOfHistory): Hi
   if (text.trim() === '') return new UnrecognisedError('the file is empty', 'nothing');
   if (head.includes(0))
     return new UnrecognisedError('is not a text file, so it cannot be read as a history', 'no text');
+  if (/^\s*<(?:!doctype )?html/i.test(text))
+    return new UnrecognisedError(
+      "is a web page; Porcupine's has only descriptions of the operations, so write them with json.Marshal: see docs/guides/porcupine.md",
+      'no text',
+    );
   const rows = text
     .split(/\r\n|\r|\n/)
     .map((line) => line.split(/[;,\t|]/).map((name) => name.trim().replace(/^"|"$/g, '')));
   signs.inspectFileStart(text, rows);
   const isJson = /^\s*[[{]/.test(text);
-  const proposedColumns = isJson ? undefined : rows.map(proposeColumns).find((proposed) => proposed !== null);
+  const names = isJson ? [Array.from(text.matchAll(/"([^"\n]+)"\s*:/g), ([, name = '']) => name)] : rows;
+  const proposedColumns = names.map(proposeColumns).find((proposed) => proposed !== null);
   // Consecutive rows of equal width indicate a table.
   const tableHeader = rows.find((row, at) => row.length > 3 && rows[at + 1]?.length === row.length);
   const formatHint =

@@ -35,6 +35,9 @@ export interface ReadHistory {
 
 export type ParsedHistory = Omit<ReadHistory, 'format' | 'initialUnknown'>;
 
+/** The kinds of answers that some convention is about. One that no record has is not looked for again. */
+export type AnswerKind = 'status' | 'blank' | 'missing key' | 'not-found word' | 'nil';
+
 /**
  * Operations as their files state them, before `interpretHistory`. `functions` maps the files' function names to the
  * standard ones. `unread` holds the fields that the reader did not understand.
@@ -42,6 +45,7 @@ export type ParsedHistory = Omit<ReadHistory, 'format' | 'initialUnknown'>;
 export type RawHistory = Omit<ReadHistory, 'initialUnknown'> & {
   readonly functions: ReadonlyMap<string, string>;
   readonly unread?: UnreadData | undefined;
+  readonly answers?: ReadonlySet<AnswerKind> | undefined;
   /** These two hold what was taken for no answer, which another file of the run may correct. */
   readonly echoes?: Echoes;
   readonly clearedBlanks?: ReadonlyMap<Json, readonly MutableOperation[]>;

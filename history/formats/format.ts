@@ -2,33 +2,25 @@
 
 import { formatLocation, type Location, toLine } from './location.ts';
 
-/** Flags that may make a rejected file readable. `text` names them, and continues the error's sentence. */
-export interface Advice {
-  readonly text: string;
-  readonly flags: ParserOptions;
-}
-
 /** The error for an invalid file. It gives the file, the line, the problem and what was expected. */
 export class HistoryError extends Error {
   override readonly name = 'HistoryError';
   readonly line: number | null;
   readonly location: Location | null;
-  /** The message without its line and its advice. */
-  readonly problem: string;
   /** The message without its line. */
   what: string;
-  advice: readonly Advice[] = [];
 
   constructor(message: string, location: Location | null = null) {
     super(location === null ? message : `${formatLocation(location)}: ${message}`);
     this.line = toLine(location);
     this.location = location;
-    this.problem = this.what = message;
+    this.what = message;
   }
 
-  /** Adds advice to the message. `ordeal check` tries it on the file before printing it. */
-  advising(text: string, flags: ParserOptions): this {
-    setAdvice(this, [...this.advice, { text, flags }]);
+  /** Continues the message with a remedy. */
+  advising(text: string): this {
+    this.what += text;
+    this.message += text;
     return this;
   }
 
@@ -37,14 +29,6 @@ export class HistoryError extends Error {
     if (file !== undefined) this.message = `${file}: ${this.message}`;
     return this;
   }
-}
-
-/** Replaces an error's advice, in its message too. */
-export function setAdvice(error: HistoryError, advice: readonly Advice[]): void {
-  const prefix = error.message.slice(0, -error.what.length);
-  error.advice = advice;
-  error.what = error.problem + advice.map(({ text }) => text).join('');
-  error.message = prefix + error.what;
 }
 
 export const EXPECTED_EVENT = 'expected an event like {:process 0, :type :invoke, :f :read, :value nil}';

@@ -20,11 +20,10 @@ import { DialectDetector, describeDialect, isEventDialect } from './dialect/dial
 import { FIELD, FieldNames } from './dialect/field-names.ts';
 import { RecordFields } from './dialect/fields.ts';
 import { classifyRecord, type RecordKind } from './dialect/record-kind.ts';
-import { requireNoEssentialFieldIgnored } from './dialect/unknown-fields.ts';
-import { FailureCollector } from './doubts/failures.ts';
 import { MarkFinder } from './doubts/mark-finder.ts';
 import { matchesFieldName, NO_WORD } from './doubts/marks.ts';
-import { UnknownOutcomes } from './doubts/unknown-outcomes.ts';
+import { requireNoMissingField } from './doubts/missing-fields.ts';
+import { UnknownErrors } from './doubts/unknown-words.ts';
 import { UnreadFieldCollector } from './doubts/unread-fields.ts';
 import type { RawHistory } from './file-history.ts';
 import { HistoryError, type ParserOptions } from './format.ts';
@@ -55,9 +54,8 @@ export class HistoryReader implements RecordSink {
   readonly #fields: RecordFields;
   readonly #audit: ReadAudit;
   readonly #unread: UnreadFieldCollector;
-  readonly #unknownOutcomes = new UnknownOutcomes();
   /** Null for the files of Jepsen, etcd and Ordeal, whose outcomes we know. */
-  #failures: FailureCollector | null = null;
+  #errors: UnknownErrors | null = null;
   /** Failures that the user's marks turn into results: false for a refused cas, null for an empty dequeue. */
   readonly #declaredResults = new Map<MutableOperation, false | null>();
   readonly #mapper: RecordMapper | null;
@@ -116,7 +114,7 @@ export class HistoryReader implements RecordSink {
     audit.used++;
     audit.noteColumns(fields);
     const beginsOperation = position === countBefore;
-    const isFromUnknownTool = this.#failures !== null;
+    const isFromUnknownTool = this.#errors !== null;
     this.#unread.observe(fields, position, beginsOperation, isCompletion, isFromUnknownTool);
     if (kind !== 'operation' && fields.record[FIELD.time] === undefined)
       this.#unreadTimes.observe(fields, position, !isCompletion);
@@ -124,7 +122,7 @@ export class HistoryReader implements RecordSink {
     const operation = operations[position] as MutableOperation;
     if ((meaning === 'refused' || meaning === 'absent') && builder.calls.isMarkAnswer(meaning, operation.f))
       this.#declaredResults.set(operation, meaning === 'refused' ? false : null);
-    this.#failures?.observe(fields, position, operation);
+    if (operation.outcome !== 'ok') this.#errors?.observe(fields, position, operation);
     if (position < PACKING_THRESHOLD || this.#options.onlyVerdict !== true) return;
     if (builder.calls.isSettled(operation)) operations[position] = this.#packed.pack(operation);
   }
@@ -141,10 +139,8 @@ export class HistoryReader implements RecordSink {
     const [firstLayout] = this.#buffered[0] ?? [];
     const isJepsenFile =
       formatOf(dialect, false).startsWith('jepsen') && dialect.syntax !== 'name=value' && !firstLayout?.isJson;
-    if (dialect.records === 'operations' || (BuilderClass === EventsBuilder && !isJepsenFile)) {
-      this.#failures = new FailureCollector();
-      this.#fields.onUnknownOutcome = (...seen) => this.#unknownOutcomes.observe(this.#fields, ...seen);
-    }
+    if (dialect.records === 'operations' || (BuilderClass === EventsBuilder && !isJepsenFile))
+      this.#errors = new UnknownErrors();
     for (const record of this.#buffered.splice(0)) this.add(...record);
   }
 
@@ -197,13 +193,12 @@ export class HistoryReader implements RecordSink {
     if (misspelt !== undefined) throw new HistoryError(describeMissingColumn(misspelt.field));
     if (this.#columnsFlag.columns.time === undefined) this.#unreadTimes.requireNone(this.#columnsFlag.ignored);
     const parsed = finishHistory(builder, parseSummary);
-    this.#unknownOutcomes.requireNone(builder.operations);
-    const mayBeClient = parseSummary.fields.process ? [] : parseSummary.ignoredFields;
     const known = Object.values(parseSummary.fields).flat();
     const undeclared = this.#unread.fields.filter(({ name }) => !audit.isMarked(name) && !known.includes(name));
-    requireNoEssentialFieldIgnored(undeclared, builder.operations, this.#columnsFlag.columns, mayBeClient);
-    const failures = this.#failures?.summarise(builder.operations, parseSummary.fields.result?.[0]);
-    const unread = failures && { ...failures, fields: this.#unread.fields, locationAt: createLocator(builder) };
+    requireNoMissingField(undeclared, builder.operations, this.#columnsFlag.columns);
+    const errors = this.#errors?.found.values().toArray();
+    const { operations } = builder;
+    const unread = errors && { operations, errors, fields: this.#unread.fields, locationAt: createLocator(builder) };
     for (const [operation, result] of this.#declaredResults)
       if (operation.completedAt !== null) Object.assign(operation, { outcome: 'ok', result });
     const absentFieldNames = new Set([...missing, ...marksWithoutField.map(({ field }) => field)]);
@@ -220,6 +215,7 @@ export class HistoryReader implements RecordSink {
       format,
       reading: parseSummary,
       unread,
+      answers: builder.calls.answers,
       missingColumns: missing,
       ...(checkerSettings !== null && { judging: checkerSettings }),
     };

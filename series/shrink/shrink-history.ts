@@ -7,13 +7,13 @@
 import { checkRun } from '../../checker/files/check-run.ts';
 import type { CheckedFile, FileCheckOptions } from '../../checker/files/checked-file.ts';
 import { buildBrokenResult } from '../../checker/files/checked-file.ts';
-import { createRereadableHistory } from '../../checker/files/sources.ts';
 import { judgeOrError, rewriteAssumedAnswers } from '../../checker/judge.ts';
 import { rewriteAsAddAndGet } from '../../checker/models/totals.ts';
 import { extractSmallHistory } from '../../checker/transactions/small-history.ts';
 import type { Judging, Verdict } from '../../checker/verdict.ts';
 import { diagnose } from '../../diagnosis/diagnose.ts';
 import { normaliseAsJudged } from '../../diagnosis/record.ts';
+import { readRawHistory } from '../../history/files/read-history.ts';
 import { UnrecognisedError } from '../../history/files/unrecognised.ts';
 import { HistoryError } from '../../history/formats/format.ts';
 import { writeNdjson } from '../../history/formats/writers/ndjson.ts';
@@ -150,7 +150,7 @@ export async function shrinkHistoryFile(
 /** Judges one file as `ordeal check` does. Throws InputError if it is not a history at all. */
 export async function checkFile(file: string, options: FileCheckOptions = {}): Promise<CheckedFile> {
   try {
-    return await checkRun(file, createRereadableHistory({ path: file }), options);
+    return await checkRun(file, (flags) => readRawHistory(file, flags), options);
   } catch (error) {
     if (error instanceof UnrecognisedError) throw new InputError(error.message);
     if (error instanceof HistoryError) return buildBrokenResult(file, error.message, 0);

@@ -4,7 +4,7 @@
  */
 
 import { checkRun } from '../../checker/files/check-run.ts';
-import { createRereadableHistory, type RereadableHistory } from '../../checker/files/sources.ts';
+import { type ReadHistoryOptions, readRawHistory } from '../../history/files/read-history.ts';
 import { HistoryError, type ParserOptions } from '../../history/formats/format.ts';
 import type { Json } from '../../history/operation.ts';
 import type { ResultsDatabase } from '../../history/store/results-database.ts';
@@ -41,9 +41,8 @@ export async function importHistory(
   const rethrowAsInputError = (error: unknown): never => {
     throw error instanceof HistoryError ? new InputError(error.message.replaceAll(path, name)) : error;
   };
-  const file = createRereadableHistory({ path });
-  const read: RereadableHistory = async (flags) => {
-    const run = await file(flags);
+  const read = async (flags: ReadHistoryOptions) => {
+    const run = await readRawHistory(path, flags);
     requireOperationLimit(name, run.operations.length);
     return run;
   };

@@ -24,7 +24,7 @@ import type { Verdict } from '../../verdict.ts';
 import { createOperationError, createUnknownFunctionError, shortJson } from '../history-model.ts';
 import { isInitialWrite } from '../initial-values.ts';
 import { ARGUMENT_AND_ANSWER, type JudgedParts } from '../judged-parts.ts';
-import { INCLUSIVE_END, PREFIX_INSTEAD_OF_NO_END, requireClearRanges } from '../ranges.ts';
+import { requireClearRanges } from '../ranges.ts';
 import type { Finding } from '../user/user-model.ts';
 import {
   buildVerdictFromFindings,
@@ -67,7 +67,6 @@ export const watchModel: WholeModel = {
   reads: { write: CHANGE, delete: CHANGE, txn: CHANGE, watch: ARGUMENT_AND_ANSWER },
   expectedForm: ({ f, result }) => (f !== 'watch' || isWatchAnswer(result) ? null : WATCH_ANSWER_FORM),
   reviseAnswers: (operations, { everyAnswer }) => (everyAnswer ? joinSimultaneousChanges(operations) : null),
-  alternatives: [PREFIX_INSTEAD_OF_NO_END, INCLUSIVE_END],
   judge: judgeFeeds,
 };
 

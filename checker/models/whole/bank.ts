@@ -3,10 +3,10 @@
  * then in any order every read finds the same total and no negative balance.
  */
 
-import { isRecord, type Json, type Operation } from '../../../history/operation.ts';
+import type { Json, Operation } from '../../../history/operation.ts';
 import { classifyAs } from '../../explain/detection.ts';
 import { parseDecimal, sumOf } from '../decimals.ts';
-import { ModelError, NIL_AS_UNKNOWN, shortJson } from '../history-model.ts';
+import { ModelError, shortJson } from '../history-model.ts';
 import { ANSWER, ARGUMENT } from '../judged-parts.ts';
 import { TOTAL_ORDER_TRAITS } from '../traits.ts';
 import type { Finding } from '../user/user-model.ts';
@@ -21,26 +21,12 @@ export const bankModel: WholeModel = {
   reads: { transfer: ARGUMENT, read: ANSWER },
   blindSpot: 'whether the transfers explain each balance',
   expectedForm: ({ f, result }) => (f !== 'read' || hasOnlyAmounts(result) ? null : 'the balance of each account'),
-  alternatives: [
-    {
-      options: { negativeBalances: true },
-      note: 'the total holds; if accounts may be overdrawn, it passes: --negative-balances',
-    },
-    NIL_AS_UNKNOWN,
-  ],
   acceptedOptions: ['initial', 'nilReads', 'total', 'negativeBalances'],
   recognises: (operations) =>
-    operations.every(({ f }) => f === 'transfer' || f === 'read') &&
-    operations.some(({ f, result }) => f === 'transfer' || isBalances(result)),
+    operations.every(({ f }) => f === 'transfer' || f === 'read') && operations.some(({ f }) => f === 'transfer'),
   listsEveryKind: true,
   judge: createPerKeyJudge(['read', 'transfer'], checkBank),
 };
-
-const isBalances = (result: Json): boolean =>
-  isRecord(result) &&
-  Object.values(result).some(
-    (balance) => typeof balance === 'number' || (typeof balance === 'string' && /^-?\d+N$/.test(balance)),
-  );
 
 const hasOnlyAmounts = (result: Json): boolean =>
   typeof result === 'object' &&

@@ -23,13 +23,7 @@ import type { JudgeOptions } from '../../judge-options.ts';
 import type { Anomaly, Verdict } from '../../verdict.ts';
 import { createOperationError, createUnknownFunctionError } from '../history-model.ts';
 import { ANSWER, ARGUMENT, ARGUMENT_AND_ANSWER } from '../judged-parts.ts';
-import {
-  INCLUSIVE_END,
-  LIMIT_AS_END,
-  PREFIX_INSTEAD_OF_NO_END,
-  requireClearRanges,
-  UNRECORDED_LIMIT,
-} from '../ranges.ts';
+import { requireClearRanges } from '../ranges.ts';
 import { TOTAL_ORDER_TRAITS } from '../traits.ts';
 import type { Finding } from '../user/user-model.ts';
 import { findTornRange } from './torn-ranges.ts';
@@ -55,7 +49,6 @@ export const orderedMapModel: WholeModel = {
   functions: ROLES,
   reads: { read: ANSWER, write: ARGUMENT, scan: ARGUMENT_AND_ANSWER },
   expectedForm: (call) => (call.f !== 'scan' || listEntries(call) !== null ? null : describeAnswerLayout(call)),
-  alternatives: [PREFIX_INSTEAD_OF_NO_END, INCLUSIVE_END, LIMIT_AS_END, UNRECORDED_LIMIT],
   judge: (operations, options, judgeAs) => judgeOrderedMap(operations, options, judgeAs, false),
 };
 

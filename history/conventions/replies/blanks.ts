@@ -16,7 +16,7 @@ const RESULT_IN_VALUE_NOTE =
 
 /** Sets the results of an update function to null if all of them are blank. A blank among other results is data. */
 export function clearBlankResults(calls: ProvisionalCalls): void {
-  if (!calls.replies.hasBlanks) return;
+  if (!calls.answers.has('blank')) return;
   for (const f of new Set(calls.builder.functions.values())) {
     if (!isUpdate(f) && !isConditional(f)) continue;
     // Elsewhere, 0 may be an offset, a total or a refusal.
@@ -59,7 +59,7 @@ export function clearMetadataOnlyResults(calls: ProvisionalCalls, ignoredFields:
  */
 export function chooseReadResultField(calls: ProvisionalCalls): void {
   const { replies, operations } = calls;
-  if (replies.valueFields.length === 0 && !replies.hasBlanks) return;
+  if (replies.valueFields.length === 0 && !calls.answers.has('blank')) return;
   // A log's poll has an argument, but is still called dequeue here.
   const hasPolls = [...calls.builder.functions.keys()].some((name) => /poll/i.test(String(name)));
   const reads = findOkPositions(calls, (f) => returnsFoundValue(f) && !(hasPolls && f === 'dequeue'));

@@ -3,6 +3,7 @@
 import type { HistoryBuilder } from '../../formats/builder/builder.ts';
 import type { Dialect } from '../../formats/dialect/dialect.ts';
 import type { RecordFields } from '../../formats/dialect/fields.ts';
+import type { AnswerKind } from '../../formats/file-history.ts';
 import { FINAL_READ, type MutableOperation } from '../../operation.ts';
 import { ReplySignals } from './signals.ts';
 
@@ -12,6 +13,7 @@ export class ProvisionalCalls {
   readonly fields: RecordFields;
   readonly operations: MutableOperation[];
   readonly replies = new ReplySignals();
+  readonly answers = new Set<AnswerKind>();
 
   constructor(builder: HistoryBuilder) {
     this.builder = builder;

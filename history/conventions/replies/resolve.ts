@@ -24,13 +24,13 @@ export function resolveReplies(calls: ProvisionalCalls, parseSummary: ParseSumma
   if (records === 'own events' || records === 'etcd operations') return;
   const isFromOtherTool = records !== 'own operations';
   if (isFromOtherTool && fields.result !== undefined) {
-    resolveStatusResults(calls, fields.result[0] as string);
+    if (calls.answers.has('status')) resolveStatusResults(calls, fields.result[0] as string);
     clearMetadataOnlyResults(calls, parseSummary.ignoredFields);
     chooseReadResultField(calls);
   }
   if (isFromOtherTool) clearBlankResults(calls);
   resolveFlags(calls, parseSummary);
-  if (fields.error !== undefined) resolveMissingKeyErrors(calls, isFromOtherTool);
+  if (calls.answers.has('missing key') && fields.error !== undefined) resolveMissingKeyErrors(calls, isFromOtherTool);
   if (fields.expected !== undefined) normaliseCasOfMissingKey(calls);
 }
 

@@ -10,7 +10,7 @@ import { addColumnsAdvice } from '../../formats/dialect/columns.ts';
 import { FIELD } from '../../formats/dialect/field-names.ts';
 import type { RecordFields } from '../../formats/dialect/fields.ts';
 import { isBlank, parseBoolean } from '../../formats/dialect/vocabulary.ts';
-import { findPositions } from '../../formats/doubts/doubt.ts';
+import { findPositions } from '../../formats/doubts/unread-fields.ts';
 import type { Json, MutableOperation } from '../../operation.ts';
 import { hasRole, returnsFoundValue } from '../../operation-names.ts';
 
@@ -49,8 +49,6 @@ export class ReplySignals {
   readonly foundOnUpdates: (boolean | undefined)[] = [];
   /** The union of all operations' signals. */
   signalsInFile = 0;
-  /** Whether some answer has a "" or a 0. */
-  hasBlanks = false;
 
   /** Stores and returns the signals of the record that completes an operation. */
   observe(fields: RecordFields, position: number, f: string, hasStatus: boolean): number {
@@ -58,7 +56,6 @@ export class ReplySignals {
     let signals =
       (record[FIELD.result] === undefined ? 0 : SIGNAL.hasResultField) |
       (fields.declaredOutcome === undefined ? 0 : SIGNAL.outcomeSetByUser);
-    this.hasBlanks ||= isBlank(record[FIELD.result] ?? true) || isBlank(record[FIELD.value] ?? true);
     if (fields.plan.hasFlags) {
       signals |= bitFor(readSuccessFlag(fields), SIGNAL.succeeded, SIGNAL.notSucceeded);
       if ((record[FIELD.found] ?? record[FIELD.absent]) !== undefined && returnsFoundValue(f))

@@ -24,6 +24,7 @@
 import { setOutcome } from '../../formats/builder/outcomes.ts';
 import { isEventDialect } from '../../formats/dialect/dialect.ts';
 import { isBlank, isGenericStatus, isOutcomeWord, parseOutcome } from '../../formats/dialect/vocabulary.ts';
+import { createUnknownStatusError } from '../../formats/doubts/unknown-words.ts';
 import type { Json } from '../../operation.ts';
 import { returnsFoundValue } from '../../operation-names.ts';
 import type { ProvisionalCalls } from './provisional-calls.ts';
@@ -32,14 +33,13 @@ import { createWrittenValueSet } from './written-values.ts';
 
 /** These return no text of their own, except perhaps the value that they replaced. */
 const FUNCTIONS_WITHOUT_TEXT_RESULT = ['write', 'put', 'cas', 'delete'];
-const HTTP_OK = 200;
+export const HTTP_OK = 200;
 
-const isOutcomeWordOr200 = (result: Json): boolean => result === HTTP_OK || isOutcomeWord(result);
+export const isOutcomeWordOr200 = (result: Json): boolean => result === HTTP_OK || isOutcomeWord(result);
 
 /** @param resultFieldName what the imported file calls its result field, such as "output"; used in error messages */
 export function resolveStatusResults(calls: ProvisionalCalls, resultFieldName: string): void {
   const { operations, replies } = calls;
-  if (!operations.some((operation) => operation.f !== 'txn' && isOutcomeWordOr200(operation.result))) return;
   const reads: number[] = [];
   const updates: number[] = [];
   const unknownCalls: number[] = [];
@@ -106,18 +106,23 @@ const isTextOrHttpCode = (result: Json): boolean =>
   typeof result === 'string' || (typeof result === 'number' && parseOutcome(result) !== undefined);
 
 function convertResultToOutcome(calls: ProvisionalCalls, at: number, resultFieldName: string): void {
-  const { replies, fields } = calls;
+  const { replies } = calls;
   const operation = calls.at(at);
   const word = operation.result;
   // An outcome that the user set with `--columns` must stay. Taking the word as ok leaves it unchanged.
   const isOutcomeSetByUser = replies.has(at, SIGNAL.outcomeSetByUser);
   const reported = isOutcomeSetByUser ? 'ok' : parseOutcome(word);
   if (reported === undefined)
-    fields.onUnknownOutcome(resultFieldName, word, calls.builder.completionLines.at(at) as number, operation);
+    throw createUnknownStatusError(
+      resultFieldName,
+      word,
+      operation.key,
+      calls.builder.completionLines.at(at) as number,
+    );
   // The word may replace an ok. It replaces another outcome only with a definite failure, and only if no status gave
   // that outcome.
   const mayOverrideOutcome = operation.outcome === 'ok' || (reported === 'fail' && !replies.has(at, SIGNAL.hasStatus));
-  if (mayOverrideOutcome) setOutcome(operation, reported ?? 'info');
+  if (mayOverrideOutcome) setOutcome(operation, reported);
   if (reported === 'info' && !isGenericStatus(word)) operation.error ??= String(word);
   operation.result = null;
   if (reported === 'ok' && returnsFoundValue(operation.f)) calls.takeValueAsResult(at);

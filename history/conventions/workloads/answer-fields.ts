@@ -4,9 +4,8 @@
  */
 
 import { isBlank, parseBoolean, parseOutcome } from '../../formats/dialect/vocabulary.ts';
-import { findPositions } from '../../formats/doubts/doubt.ts';
 import type { UnreadData } from '../../formats/doubts/unread-fields.ts';
-import { splitIntoWords, type UnreadField } from '../../formats/doubts/unread-fields.ts';
+import { findPositions, splitIntoWords, type UnreadField } from '../../formats/doubts/unread-fields.ts';
 import { isRecord, type Json, type MutableOperation, type Operation } from '../../operation.ts';
 import { isRead } from '../../operation-names.ts';
 

@@ -11,7 +11,7 @@ import { isPair } from '../../formats/dialect/shapes.ts';
 import { createErrorAt, type RawHistory } from '../../formats/file-history.ts';
 import { formatLocation } from '../../formats/location.ts';
 import { isRecord, type Json, type MutableOperation, type Operation } from '../../operation.ts';
-import { collectFunctionNames, isRead, returnsFoundValue } from '../../operation-names.ts';
+import { isRead, returnsFoundValue } from '../../operation-names.ts';
 
 interface Convention {
   /** What the user is told, unless the history means the same either way. */
@@ -28,7 +28,7 @@ const isIncOrDec = (f: string): boolean => f === 'inc' || f === 'dec';
 const writtenValueOf = (operation: Operation): Json =>
   operation.f === 'txn' ? null : (operation.value ?? (isWrite(operation) ? operation.result : null));
 const NOT_FOUND_WORD = /^[<(]?(?:empty|nothing|missing|absent|not[ _]?found)[>)]?$/i;
-const isNotFoundWord = (value: Json): boolean => typeof value === 'string' && NOT_FOUND_WORD.test(value);
+export const isNotFoundWord = (value: Json): boolean => typeof value === 'string' && NOT_FOUND_WORD.test(value);
 
 /** A result such as "empty" means null, unless some operation wrote such a word. */
 const detectNotFoundWords: ConventionDetector = (operations) => {
@@ -52,6 +52,8 @@ const detectNotFoundWords: ConventionDetector = (operations) => {
  */
 const detectReturnedTotals: ConventionDetector = (operations, functionNames) => {
   if (![...functionNames].some(isIncOrDec)) return null;
+  const answered = operations.find(({ f, outcome }) => isIncOrDec(f) && outcome === 'ok');
+  if (!Number.isInteger(answered?.result)) return null;
   const changes = operations.filter(({ f }) => isIncOrDec(f));
   const totals = changes.filter(({ outcome }) => outcome === 'ok').map(({ result }) => result);
   const distinctCount = new Set(totals).size;
@@ -177,16 +179,18 @@ export function applyConventions(history: RawHistory, mayBeSet: boolean): string
   const operations = history.operations as MutableOperation[];
   const names = new Map(history.functions);
   const { reading: dialect } = history;
-  if (LOG_FUNCTIONS.some((f) => names.has(f)) && names.delete('poll'))
+  if (LOG_FUNCTIONS.some((f) => names.has(f)) && names.has('poll')) {
+    names.set('poll', 'poll');
     operations.forEach(createRenaming({ dequeue: 'poll' }).apply);
+  }
   const renamed = [...names].filter(([bare, name]) => bare !== name);
-  const functionNames = collectFunctionNames(operations);
+  const functionNames = new Set(names.values());
   const isOrdealExport = dialect?.records.startsWith('own') === true;
   const takesValuesLiterally = isOrdealExport || (functionNames.size === 1 && functionNames.has('txn'));
   const detectors = takesValuesLiterally
     ? []
     : [
-        detectNotFoundWords,
+        ...(history.answers?.has('not-found word') ? [detectNotFoundWords] : []),
         detectReturnedTotals,
         detectEnvelopes,
         ...(mayBeSet ? [detectWritesAsSet] : []),
@@ -200,7 +204,8 @@ export function applyConventions(history: RawHistory, mayBeSet: boolean): string
   ];
   for (const { apply, renames } of conventions) if (!renames) operations.forEach(apply);
   for (const { apply, renames } of conventions) if (renames) operations.forEach(apply);
-  const write = takesValuesLiterally ? undefined : operations.find(isWrite);
+  const hasWrites = !takesValuesLiterally && (functionNames.has('write') || functionNames.has('put'));
+  const write = hasWrites ? operations.find(isWrite) : undefined;
   // Without the written values, every read would seem to return a value that nobody wrote.
   if (write && operations.every(({ f, value }) => isRead(f) || value === null) && operations.some(isReadWithValue))
     throw createErrorAt(write.index, history, `no ${write.f} ${NO_VALUES}`);

@@ -8,7 +8,13 @@
  * consumed any message.
  */
 
-import { createErrorAt, deriveLocations, describeLocation, type ParsedHistory } from '../../formats/file-history.ts';
+import {
+  createErrorAt,
+  deriveLocations,
+  describeLocation,
+  type ParsedHistory,
+  type RawHistory,
+} from '../../formats/file-history.ts';
 import { HistoryError, READ_LIMITS, shortJson } from '../../formats/format.ts';
 import { canonicalJson, decodeMapKey } from '../../formats/syntax/map-keys.ts';
 import { isRecord, type Json, type Operation } from '../../operation.ts';
@@ -25,7 +31,8 @@ const isSend = (step: Json): boolean => Array.isArray(step) && (step[0] === ':se
 const isPoll = (step: Json): boolean => Array.isArray(step) && (step[0] === ':poll' || step[0] === 'poll');
 const keyNameOf = (key: Json = null): string => (typeof key === 'string' ? key : canonicalJson(key));
 
-export function isKafka(operations: readonly Operation[]): boolean {
+export function isKafka({ operations, functions }: RawHistory): boolean {
+  if (!['send', 'poll', 'txn'].some((f) => functions.has(f))) return false;
   const first = operations.find(
     (operation) => hasSteps(operation) && Array.isArray(operation.value) && Array.isArray(operation.value[0]),
   );

@@ -1,9 +1,11 @@
 import type { Json, MutableOperation } from '../../operation.ts';
 import type { ReportedOutcome } from '../dialect/vocabulary.ts';
+import type { AnswerKind } from '../file-history.ts';
 import type { ParseSummary } from '../read-audit.ts';
 
 /** Fills in operations from the builder's current record. */
 export interface CallReader {
+  readonly answers?: ReadonlySet<AnswerKind>;
   nameFunction(name: string): string;
   /** The value that an event invokes, with its key if it holds one. `isCompletion` if the invocation is missing. */
   readInvokedValue(f: string, isCompletion: boolean): Json;

@@ -7,7 +7,7 @@
 import type { FileTraits } from '../../notation.ts';
 import type { Json, MutableOperation, OperationOutcome } from '../../operation.ts';
 import { sameJson } from '../../same-json.ts';
-import { addClientAdvice, addColumnsAdvice } from '../dialect/columns.ts';
+import { addClientAdvice, addColumnsAdvice, guessFieldNames } from '../dialect/columns.ts';
 import { FIELD } from '../dialect/field-names.ts';
 import type { RecordKind } from '../dialect/record-kind.ts';
 import { hasKeys } from '../dialect/shapes.ts';
@@ -33,6 +33,8 @@ export class EventsBuilder extends HistoryBuilder {
   #isUnordered = false;
   /** Whether a completion had another id than its invocation, so that ids do not identify calls. */
   #idsDiffer = false;
+  /** The lowest :index of those completions. A whole run's first completion has 0 or 1. */
+  #firstIndex = Infinity;
 
   constructor(...args: ConstructorParameters<typeof HistoryBuilder>) {
     super(...args);
@@ -125,7 +127,7 @@ export class EventsBuilder extends HistoryBuilder {
   /** Suggests the unknown field that is named like a client, or else each of the first few. */
   #adviseClientField(error: HistoryError): HistoryError {
     const names = this.fields.plan.unknown.map(({ name }) => name).filter(Boolean);
-    if (addClientAdvice(error, names).advice.length > 0) return error;
+    if (guessFieldNames(names).has(FIELD.process)) return addClientAdvice(error, names);
     for (const name of names.slice(0, CLIENT_SUGGESTIONS_MAX))
       addColumnsAdvice(error, `; if "${name}" is the client, pass`, [['process', name]]);
     return error;
@@ -213,6 +215,7 @@ export class EventsBuilder extends HistoryBuilder {
     this.#isUnordered ||= clientId === undefined;
     if (clientId === undefined) return position;
     this.#unpaired.push(position);
+    this.#firstIndex = Math.min(this.#firstIndex, Number(this.fields.record[FIELD.index] ?? 0));
     this.audit.assume('completions without an invocation are taken to have begun as early as possible', line);
     return position;
   }
@@ -234,7 +237,7 @@ export class EventsBuilder extends HistoryBuilder {
 
   order(operations: MutableOperation[], notes: string[]): FileTraits {
     const unpaired = this.#unpaired.map((at) => operations[at] as MutableOperation);
-    const excerpt = unpaired.length > 0 && unpaired.length < operations.length;
+    const excerpt = unpaired.length > 0 && (unpaired.length < operations.length || this.#firstIndex > 1);
     const isUnordered = this.#isUnordered;
     notes.push(...this.#order.reconcileTimes(operations, unpaired.length > 0));
     backdateInvocations(unpaired, operations);

@@ -16,6 +16,8 @@ import {
   type ReportedOutcome,
   saysFailed,
 } from '../dialect/vocabulary.ts';
+import { sanitiseFieldName } from '../doubts/marks.ts';
+import { createUnknownStatusError } from '../doubts/unknown-words.ts';
 import { canonicalJson } from '../syntax/map-keys.ts';
 
 export const NO_REASON_NOTE = 'operations that report no success and no reason, taken to have an unknown outcome';
@@ -66,8 +68,10 @@ export function readStatus(fields: RecordFields): ReportedOutcome | null {
   if (column === undefined) return null;
   const word = fields.values[column.at] as Json;
   const reported = parseOutcome(word);
-  if (reported === undefined) fields.onUnknownOutcome(column.name, word, fields.line);
-  return reported ?? 'info';
+  if (reported !== undefined) return reported;
+  throw createUnknownStatusError(column.name, word, fields.record[FIELD.key], fields.line).advising(
+    `; if the field means nothing, pass --columns outcome=none,ignore=${sanitiseFieldName(column.name)}`,
+  );
 }
 
 /** A status such as "ErrGone", which says only that something went wrong. */

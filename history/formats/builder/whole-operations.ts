@@ -10,7 +10,6 @@ import { isEtcdRequest, parseEtcdOperation } from '../dialect/etcd-reports.ts';
 import { FIELD } from '../dialect/field-names.ts';
 import type { RecordKind } from '../dialect/record-kind.ts';
 import { isStepList } from '../dialect/steps.ts';
-import { isHarmless } from '../dialect/unknown-fields.ts';
 import {
   EXPECTED_OUTCOME,
   isBlank,
@@ -19,6 +18,7 @@ import {
   parseOutcome,
   type ReportedOutcome,
 } from '../dialect/vocabulary.ts';
+import { isHarmless } from '../doubts/missing-fields.ts';
 import { excerpt, shortJson } from '../format.ts';
 import { type ClientId, HistoryBuilder } from './builder.ts';
 import { errorText, readError, readStatus, readVagueStatus } from './outcomes.ts';

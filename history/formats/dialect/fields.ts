@@ -7,7 +7,7 @@
  * more fields, such as Porcupine's `Input`, are flattened first.
  */
 
-import { isRecord, type Json, type Operation } from '../../operation.ts';
+import { isRecord } from '../../operation.ts';
 import { HistoryError, shortJson } from '../format.ts';
 import { parseCell, replaceDecimalComma } from '../syntax/cells.ts';
 import type { RecordLayout, RecordValues } from '../syntax/record.ts';
@@ -24,7 +24,7 @@ import {
   UNKNOWN_SLOT,
 } from './field-names.ts';
 import { CALL_WRAPPER_NAME, holdsFields, type ReplyDetector, valueAt } from './nested.ts';
-import { EXPECTED_OUTCOME, isBlank, type ReportedOutcome, saysFailed } from './vocabulary.ts';
+import { isBlank, type ReportedOutcome, saysFailed } from './vocabulary.ts';
 
 interface DeclaredPath {
   readonly column: FileColumn;
@@ -116,13 +116,6 @@ export class RecordFields {
   findOpenFunction = (): string | undefined => undefined;
   /** The record's outcome according to the user's flags. No field overrules it. */
   declaredOutcome: ReportedOutcome | undefined;
-  /**
-   * Called for a status word that is not known. If it returns instead of throwing, the operation is indeterminate. The
-   * last argument is set if the word belongs to an earlier record.
-   */
-  onUnknownOutcome = (name: string, word: Json, line: number, _earlier?: Operation): void => {
-    throw new HistoryError(`"${name}" is ${shortJson(word)}; expected ${EXPECTED_OUTCOME}`, line);
-  };
 
   /** Whether the records come from a user's map. */
   readonly isMapped: boolean;

@@ -4,7 +4,6 @@
  */
 
 import { EXPECTED_EVENT, shortJson } from '../format.ts';
-import { addColumnsAdvice, proposeColumns } from './columns.ts';
 import { type EventRecord, FIELD } from './field-names.ts';
 import type { RecordFields } from './fields.ts';
 import { type EventType, parseEventType } from './vocabulary.ts';
@@ -15,8 +14,8 @@ const EXAMPLE_OPERATION = '{"process":0,"f":"read","invokedAt":1,"outcome":"ok",
 const hasAny = (record: EventRecord, ...slots: number[]): boolean => slots.some((slot) => record[slot] !== undefined);
 
 /**
- * Null for a record about something else, such as the test or a connection. Throws HistoryError for one that is
- * incomplete.
+ * A record counts only if it has an event's type, or a function and a time. Null for any other, such as a description
+ * of the test. Throws HistoryError for a client's call that is incomplete.
  */
 export function classifyRecord(fields: RecordFields, isEventFile: boolean): RecordKind | 'fault' | null {
   const { record } = fields;
@@ -28,22 +27,25 @@ export function classifyRecord(fields: RecordFields, isEventFile: boolean): Reco
     return hasSpan && type !== 'invoke' && !isEventFile ? 'operation' : type;
   }
   if (record[FIELD.invokedAt] !== undefined && record[FIELD.f] !== undefined) return 'operation';
-  // The reader tells what a map must return.
-  if (fields.isMapped && !hasAny(record, FIELD.type, FIELD.message, FIELD.invokedAt, FIELD.completedAt, FIELD.duration))
-    return null;
-  const names = hasAny(record, FIELD.invokedAt, FIELD.duration) ? [] : fields.plan.unknown.map(({ name }) => name);
-  const proposed = proposeColumns(names);
-  if (proposed !== null)
-    throw addColumnsAdvice(fields.error('these fields describe neither an event nor an operation'), '; try:', proposed);
   // A logger's message is either an event's type or unrelated text.
   if (hasAny(record, FIELD.message) && !hasAny(record, FIELD.type, FIELD.f)) return null;
-  if (hasAny(record, FIELD.invokedAt, FIELD.completedAt, FIELD.duration))
-    return hasAny(record, FIELD.f, FIELD.type, FIELD.process, FIELD.key, FIELD.value, FIELD.result)
-      ? 'operation'
-      : null;
-  if (record[FIELD.type] === undefined && parseEventType(record[FIELD.message]) !== null)
-    return parseEventType(record[FIELD.message]);
-  if (typeof record[FIELD.f] !== 'string' && record[FIELD.process] === undefined) return null;
+  // The function may be in the type or in the request. If it is nowhere, the builder says so.
+  const isTimed = hasAny(record, FIELD.invokedAt, FIELD.completedAt, FIELD.duration);
+  const isSpan = hasAny(record, FIELD.invokedAt) && hasAny(record, FIELD.completedAt);
+  if (
+    isTimed &&
+    (hasAny(record, FIELD.f, FIELD.type) || (isSpan && hasAny(record, FIELD.value, FIELD.result, FIELD.process)))
+  )
+    return 'operation';
+  const inMessage = record[FIELD.type] === undefined ? parseEventType(record[FIELD.message]) : null;
+  if (inMessage !== null) return inMessage;
+  // For a map's result, the reader tells what it must be.
+  if (fields.isMapped && record[FIELD.type] === undefined) return null;
+  if (
+    typeof record[FIELD.f] !== 'string' &&
+    !(hasAny(record, FIELD.process) && hasAny(record, FIELD.value, FIELD.result))
+  )
+    return null;
   if (record[FIELD.type] !== undefined)
     throw fields.error(`:type is ${shortJson(record[FIELD.type])}; ${EXPECTED_EVENT}`);
   throw fields.error(

@@ -9,7 +9,7 @@ import type { RecordFields } from '../dialect/fields.ts';
 import { bareName, standardFunctionName } from '../dialect/vocabulary.ts';
 import {
   formatMark,
-  isBlankWord,
+  isMarkOf,
   type MarkMeaning,
   matchesFieldName,
   NO_WORD,
@@ -38,11 +38,8 @@ export class MarkFinder {
       for (const { path, at } of columns) visitNested(path, values[at], visit);
     // If `Input.value` and `Output.value` both fit the name, the answer tells the outcome.
     for (const { path, at, slot } of plan.primary) if (slot === FIELD.result) visit(path, values[at]);
-    const matching = this.#marks.filter((mark) => {
-      const word = words.get(mark) ?? NO_WORD;
-      if (mark.word === undefined ? isBlankWord(word) : word !== mark.word) return false;
-      return mark.functions?.includes(standardFunctionName(bareName(fields.findFunction()))) ?? true;
-    });
+    const f = standardFunctionName(bareName(fields.findFunction()));
+    const matching = this.#marks.filter((mark) => isMarkOf(mark, words.get(mark) ?? NO_WORD, f));
     for (const mark of matching) this.#matched.add(mark);
     return matching[0]?.meaning;
   }

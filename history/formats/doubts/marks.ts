@@ -53,6 +53,10 @@ export function toMarkWord(value: Json = null, key: Json = null): string {
   return kept.join('-') || (value.trim() === '' ? NO_WORD : 'sign');
 }
 
+/** Whether a mark applies to a call of `f`, by its standard name, that has this word in the mark's field. */
+export const isMarkOf = (mark: OutcomeMark, word: string, f: string): boolean =>
+  (mark.word === undefined ? !isBlankWord(word) : word === mark.word) && (mark.functions?.includes(f) ?? true);
+
 /** Parses `gave_up`, `code:3` or `acked:false@put+cas`. */
 export function parseMark(meaning: MarkMeaning, text: string): OutcomeMark {
   const [, field = text, word, functions] = /^(.[^:@]*)(?::([^@]*))?(?:@(.+))?$/.exec(text) ?? [];

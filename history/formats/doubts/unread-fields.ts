@@ -1,12 +1,11 @@
 /**
  * Collects the values of the fields that the history reader does not understand, by operation. Once the whole file is
- * read, find-doubts.ts examines whether such a field holds an outcome or data.
+ * read, missing-fields.ts and unknown-words.ts refuse it if such a field may hold data or an outcome.
  */
 
 import type { Json, Operation } from '../../operation.ts';
-import { FIELD } from '../dialect/field-names.ts';
 import type { RecordFields } from '../dialect/fields.ts';
-import { hasContent, type RecordLocation } from './doubt.ts';
+import type { Location } from '../location.ts';
 import { matchesFieldName, visitNested } from './marks.ts';
 
 export interface UnreadField {
@@ -22,13 +21,32 @@ export interface UnreadField {
 export interface UnreadData {
   readonly operations: readonly Operation[];
   readonly fields: readonly UnreadField[];
-  /** The errors and statuses of the operations that did not succeed. */
-  readonly failures: readonly UnreadField[];
-  /** The operations that failed for no known reason, each with whether its record has a value. */
-  readonly unexplainedFailures: ReadonlyMap<number, boolean>;
-  /** What the imported file calls its result field, such as "output". */
-  readonly resultName: string | undefined;
-  locationAt(position: number): RecordLocation;
+  readonly errors: readonly UnknownError[];
+  locationAt(position: number): { readonly line: Location; readonly file?: string };
+}
+
+/** The first call of a function that failed with an error which may be an answer, such as "ErrGone". */
+export interface UnknownError {
+  readonly field: string;
+  readonly value: Json;
+  readonly word: string;
+  readonly f: string;
+  readonly position: number;
+}
+
+/** False for the placeholders that harnesses record for a missing value: null, false, "", 0, -1 and []. */
+export function hasContent(value: Json = null): boolean {
+  if (typeof value === 'object') return value !== null && (!Array.isArray(value) || value.length > 0);
+  return Boolean(value) && value !== -1;
+}
+
+export function findPositions(
+  operations: readonly Operation[],
+  matches: (operation: Operation, at: number) => boolean,
+): number[] {
+  const positions: number[] = [];
+  for (let at = 0; at < operations.length; at++) if (matches(operations[at] as Operation, at)) positions.push(at);
+  return positions;
 }
 
 /**
@@ -51,6 +69,12 @@ function isMetadataName(name: string): boolean {
   return [last, ...(SUFFIX.test(last) ? [before, before + last] : [])].some((word) => METADATA_WORD.test(word));
 }
 
+const DATA_WORD =
+  /^(?:ver(?:sion)?|rev(?:ision)?|etag|prev(?:ious)?|old|replaced|existed|deleted|removed|current|actual|expected|if)$/;
+
+/** Whether the name suggests an argument or an answer. A pass names such a field if it was not read. */
+export const isDataName = (name: string): boolean => splitIntoWords(name).some((word) => DATA_WORD.test(word));
+
 const INSIDE_ARGUMENTS = /(?:^|\.):?(?:input|args|arguments|params)\./i;
 
 /** Whether the field stands among a call's arguments, or is set on invocations and never changed by a completion. */
@@ -70,7 +94,7 @@ const LIST: Json = [null];
 const EMPTY_LIST: Json = [];
 
 /** Replaces a list or object, which would take too much memory, by one that stands for all. */
-export function collapseValue(value: Json = null): Json {
+function collapseValue(value: Json = null): Json {
   if (typeof value !== 'object' || value === null) return value;
   return !Array.isArray(value) ? OBJECT : value.length === 0 ? EMPTY_LIST : LIST;
 }
@@ -97,7 +121,7 @@ export class UnreadFieldCollector {
 
   /**
    * Assigns the unread fields of a record to an operation's invocation, its completion, or both.
-   * @param isThorough whether to look into objects and messages too
+   * @param isThorough whether to look into objects too
    */
   observe(
     fields: RecordFields,
@@ -106,21 +130,12 @@ export class UnreadFieldCollector {
     isCompletion: boolean,
     isThorough: boolean,
   ): void {
-    const { plan, values, record } = fields;
+    const { plan, values } = fields;
     for (const { name, at } of plan.unknown) {
       const value = values[at];
       if (this.#keep(name, value, position, isInvocation, isCompletion) && isThorough && typeof value === 'object')
         this.#keepNested(name, value, position, isInvocation, isCompletion);
     }
-    if (!isThorough || !isCompletion) return;
-    if (typeof record[FIELD.failed] === 'string')
-      this.#keep(fields.nameOf(FIELD.failed), record[FIELD.failed], position, isInvocation, true);
-    if (!isInvocation) return;
-    // A whole operation has no use for these.
-    if (record[FIELD.message] !== undefined)
-      this.#keep(fields.nameOf(FIELD.message), record[FIELD.message], position, true, true);
-    if (record[FIELD.type] !== undefined && record[FIELD.f] !== undefined)
-      this.#keep(fields.nameOf(FIELD.type), record[FIELD.type], position, true, true);
   }
 
   #keepNested(name: string, object: Json, position: number, isInvocation: boolean, isCompletion: boolean): void {
@@ -150,4 +165,30 @@ export class UnreadFieldCollector {
     if (isCompletion) field.atCompletion[position] = collapseValue(value);
     return true;
   }
+}
+
+/** Puts the files of a run one after another. */
+export function joinUnread(files: readonly (UnreadData & { readonly file: string })[]): UnreadData {
+  let count = 0;
+  const parts = files.map((part) => {
+    count += part.operations.length;
+    return { ...part, start: count - part.operations.length };
+  });
+  const joinField = (name: string): UnreadField => {
+    const inParts = parts.map(({ fields }) => fields.find((field) => field.name === name));
+    const values = (when: 'atInvocation' | 'atCompletion') =>
+      parts.flatMap(({ operations }, part) => operations.map((_, at) => inParts[part]?.[when][at]));
+    const atCompletion = values('atCompletion');
+    const isOnWholeOperations = inParts.some((field) => field && field.atInvocation === field.atCompletion);
+    return { name, atInvocation: isOnWholeOperations ? atCompletion : values('atInvocation'), atCompletion };
+  };
+  return {
+    operations: parts.flatMap(({ operations }) => operations),
+    fields: [...new Set(parts.flatMap(({ fields }) => fields.map(({ name }) => name)))].map(joinField),
+    errors: parts.flatMap(({ errors, start }) => errors.map((one) => ({ ...one, position: start + one.position }))),
+    locationAt(position) {
+      const { file, start, locationAt } = parts.findLast((part) => part.start <= position) as (typeof parts)[number];
+      return { ...locationAt(position - start), file };
+    },
+  };
 }

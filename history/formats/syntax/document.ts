@@ -13,6 +13,7 @@ import { type Location, locateRecord } from '../location.ts';
 import { OTHER_LINES, type ReadAudit } from '../read-audit.ts';
 import { describeInvalidUtf8, NEED_MORE } from './byte-reader.ts';
 import { CLOSE_BRACKET, CLOSE_PAREN, COMMA, HASH, LF, OPEN_BRACE, OPEN_BRACKET, OPEN_PAREN, SPACE } from './bytes.ts';
+import { readLogRow } from './jepsen-rows.ts';
 import { EVENT_TYPE_FIELD, LineParser, PYTHON_OR_GO_MAP } from './lines.ts';
 import { JSON_OBJECT, MapParser } from './maps.ts';
 import { type RecordLayout, type RecordSink, rowLayout } from './record.ts';
@@ -26,6 +27,8 @@ const ROW_AS_VECTOR = /^[[(]\s*(?:"[^"]*"|[\w:-]+)[\s,]+:(?:invoke|ok|fail|info)
 const VECTOR_OF_RECORDS = /^[[(]\s*(?:[[({#;\])]|$)/;
 const TAGGED_COLLECTION = /^#[\w.:/-]+\s*[[{(]/;
 const CHECKER_REPORT = /linearizable prefix was|^analysis invalid/i;
+/** Jepsen logs this before the test's options. Its events are rows, and the maps in its log are options and results. */
+const JEPSEN_LOG_START = /\bjepsen\.(?:core|cli)\b\W+(?:Running test|Test options|Command line|Test version)/;
 const RECORD_OPENERS = [OPEN_BRACE, OPEN_BRACKET, OPEN_PAREN, HASH];
 const VECTOR_ROW_LAYOUT = rowLayout('EDN');
 
@@ -47,6 +50,7 @@ export class DocumentParser {
   #awaitedBytes = 0;
   #bytes = 0;
   #hadMaps = false;
+  #isJepsenLog = false;
   /** The last line that holds several records, and how many of them were read. */
   #sharedLine = 0;
   #recordsOnLine = 0;
@@ -116,6 +120,10 @@ export class DocumentParser {
   #readItem(first: number, since: number): void {
     const reader = this.#reader;
     const { position, line } = reader;
+    if (this.#isJepsenLog) {
+      this.#readLine(reader.wholeLine(since), line);
+      return;
+    }
     let c = first;
     if (c === HASH && !reader.json && TAGGED_COLLECTION.test(reader.peekText(100))) {
       reader.skipTag();
@@ -210,8 +218,10 @@ export class DocumentParser {
       this.notes.push(`the text after the checker report on line ${line} was ignored`);
       return;
     }
-    const record = this.#lines.read(text, line);
-    if (record === null && !hasRecords) this.#table = TableParser.fromHeader(text, line, this.#fields, this.#audit);
+    if (!hasRecords) this.#isJepsenLog ||= JEPSEN_LOG_START.test(text);
+    const record = this.#isJepsenLog ? readLogRow(text, line) : this.#lines.read(text, line);
+    if (record === null && !hasRecords && !this.#isJepsenLog)
+      this.#table = TableParser.fromHeader(text, line, this.#fields, this.#audit);
     if ((record ?? this.#table) !== null && !this.#reader.isLineUtf8)
       throw new HistoryError(describeInvalidUtf8(text), line);
     if (record !== null) this.#sink.add(record.layout, record.values, line);

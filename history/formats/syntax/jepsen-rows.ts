@@ -90,6 +90,13 @@ export function parseJepsenRow(line: string, lineNumber: number, hadCells: boole
   };
 }
 
+/** A line of a file that is known to be Jepsen's log. Null for other text. Throws HistoryError for a damaged row. */
+export function readLogRow(line: string, lineNumber: number): LineRecord | null {
+  const row = parseUsualRow(line) ?? parseJepsenRow(line, lineNumber, false);
+  if (row === null) requireNotDamagedRow(line, lineNumber);
+  return row;
+}
+
 /** Throws HistoryError for a line that is no record, but looks like a damaged row. */
 export function requireNotDamagedRow(line: string, lineNumber: number): void {
   if (DAMAGED_ROW.test(line)) throw new HistoryError(`${excerpt(line)}; ${EXPECTED}`, lineNumber);

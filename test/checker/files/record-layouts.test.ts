@@ -5,7 +5,6 @@ import { Readable } from 'node:stream';
 import { afterAll, expect, it, vi } from 'vitest';
 import { checkFiles } from '../../../checker/files/check-files.ts';
 import type { CheckedFile, FileCheckOptions } from '../../../checker/files/checked-file.ts';
-import { resolveDoubts } from '../../../checker/files/resolve-doubts.ts';
 import type { ResultsDatabase } from '../../../history/store/results-database.ts';
 import { importHistory } from '../../../trial/imported/import-history.ts';
 import { seriesLength } from '../../series-length.ts';
@@ -131,18 +130,6 @@ it('values that stand only in completions, under an unknown name, are not taken 
   expect((await check(events.join(''), { columns })).outcome).toBe('violation');
 });
 
-it('advice that is not enough comes with the next refusal', async () => {
-  const text = linesOf('put a,get', { client: [0, 0], return: [30, 40], out: [_, 'a'] });
-  expect(flagsIn(await check(text)).slice(0, 2)).toEqual(['process=none', 'result=out']);
-});
-
-it('a verdict is unknown if the other readings could not be tried', async () => {
-  const checked = await check(MARKED, { columns: 'ignore=limbo' });
-  const choices = [{ condition: 'true means a timeout', columns: 'info=limbo:true' }];
-  const doubts = [{ field: 'limbo', value: true, places: [{ line: 2 }], choices }];
-  expect((await resolveDoubts(checked, doubts, async () => null, {})).outcome).toBe('unknown');
-});
-
 it('standard input, joined files and an import are refused like a file', async () => {
   const advice = '--columns info=limbo:true (pass)';
   const stdin = vi.spyOn(process, 'stdin', 'get').mockReturnValue(Readable.from([MARKED]) as never);
@@ -195,19 +182,4 @@ it('our own format is taken literally, with a note on failed reads of a missing 
   const { outcome, notes } = await check(lines.join('\n'));
   expect(outcome).toBe('pass');
   expect(notes.join()).toEqual(expect.stringContaining('the key is missing, not judged'));
-});
-
-it.each<[string, string, FileCheckOptions]>([
-  ['a unit', linesOf('put a,get a', { call: [1.7e9 + 0.5, 'soon'], return: [], latency: [5, 5] }), {}],
-  ['a client', linesOf('put a,get a', { client: [], session: [1, 1], return: [30, 40] }), { expect: ['sequential'] }],
-  ['a model', linesOf('add,add,read', { value: [9e15, 9e15], result: [_, _, 'many'] }), { model: 'counter' }],
-])('advice on %s is tried', async (_what, text, options) => {
-  const { error, notes } = await check(text, options);
-  expect(error ?? notes.join()).toContain('not enough: ');
-});
-
-it('fields that matter only together are offered as answers and as unknown outcomes', async () => {
-  const { error } = await check(linesOf('put a,put b,get a,get', { limbo: [_, true], mute: [_, _, _, true] }));
-  expect(error).toContain('info=limbo:true,absent=mute:true (violation)');
-  expect(error).toContain('info=limbo:true,info=mute:true (pass)');
 });

@@ -1,12 +1,10 @@
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { Readable } from 'node:stream';
 import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { checkFiles } from '../../../checker/files/check-files.ts';
 import { judge } from '../../../checker/judge.ts';
 import type { ReadHistoryOptions } from '../../../history/files/read-history.ts';
-import { readStandardInput } from '../../../history/files/standard-input.ts';
 import { writeJepsenEdn } from '../../../history/formats/writers/jepsen-edn.ts';
 import { writeNdjson } from '../../../history/formats/writers/ndjson.ts';
 import type { Json, Operation } from '../../../history/operation.ts';
@@ -318,10 +316,4 @@ test('a folder scan never skips a file whose name or content suggests a history'
   const names = (paths: readonly string[]): string[] => paths.map((path) => path.slice(directory.length + 1)).sort();
   expect(names(broken)).toEqual(['cut.json', 'empty.edn', 'run/history.txt']);
   expect(names(skipped)).toEqual(['README.md', 'config.edn', 'notes.txt']);
-});
-
-test('standard input is read up to a limit', async () => {
-  const chunks = () => Readable.from([Buffer.from('abc'), Buffer.from('de')]);
-  expect(Buffer.concat(await readStandardInput(chunks(), 5)).toString()).toBe('abcde');
-  await expect(readStandardInput(chunks(), 4)).rejects.toThrow('more than 4 bytes');
 });

@@ -1,0 +1,156 @@
+/**
+ * Refuses a run in which a word that the reader does not know may be an outcome. A mark in `--columns` settles it. This
+ * takes all files of the run together, because a client that only writes does not show which word means success.
+ */
+
+import type { Json, Operation } from '../../operation.ts';
+import { hasRole, returnsFoundValue } from '../../operation-names.ts';
+import { type ColumnsFlag, formatColumnsOption } from '../dialect/columns.ts';
+import { FIELD } from '../dialect/field-names.ts';
+import type { RecordFields } from '../dialect/fields.ts';
+import {
+  EXPECTED_OUTCOME,
+  isUnderstoodError,
+  saysFailed,
+  saysNoAnswer,
+  standardFunctionName,
+} from '../dialect/vocabulary.ts';
+import { HistoryError, shortJson } from '../format.ts';
+import type { Location } from '../location.ts';
+import {
+  formatMark,
+  isBlankWord,
+  isMarkOf,
+  type MarkMeaning,
+  MEANINGS,
+  matchesFieldName,
+  NO_WORD,
+  type OutcomeMark,
+  sanitiseFieldName,
+  toMarkWord,
+  visitNested,
+} from './marks.ts';
+import {
+  hasContent,
+  isDataName,
+  isRequestField,
+  splitIntoWords,
+  type UnknownError,
+  type UnreadData,
+  type UnreadField,
+} from './unread-fields.ts';
+
+/** A field with more words holds no codes, so it only counts whether it is filled. */
+const CODES_MAX = 8;
+const ERRORS_MAX = 1000;
+/** The last words of the names of ordinary columns. */
+const ORDINARY_NAME =
+  /^(?:id|seq|index|size|bytes|len|length|count|shard|partition|ttl|[num]s|debug|tag|label|level|(?:note|comment|remark)s?)$/;
+/** These say that a call failed, but not how. */
+const GENERIC_ERROR = /^(?:error|fail|failed|failure|no|false|f|ok)$/i;
+
+const isConditional = hasRole('tries');
+
+function describeMarks(mark: Omit<OutcomeMark, 'meaning'>, meanings: readonly MarkMeaning[]): string {
+  const describe = (meaning: MarkMeaning): string =>
+    `; if it means "${MEANINGS[meaning]}", pass ${formatColumnsOption(formatMark({ ...mark, meaning }))}`;
+  return meanings.map(describe).join('');
+}
+
+/** For an unknown word in the field that holds the outcomes. */
+export function createUnknownStatusError(field: string, value: Json, key: Json | undefined, line: Location) {
+  const marks = describeMarks({ field, word: toMarkWord(value, key) }, ['ok', 'info']);
+  const what = `"${field}" is ${shortJson(value)}; expected ${EXPECTED_OUTCOME}`;
+  return new HistoryError(`${what}${marks} (a word can also be fail, absent or refused)`, line);
+}
+
+/** Collects the errors that are not known to mean "no answer". */
+export class UnknownErrors {
+  readonly found = new Map<string, UnknownError>();
+
+  /** Takes the record that completes an operation which is not ok. */
+  observe(fields: RecordFields, position: number, { f, key }: Operation): void {
+    const { record } = fields;
+    const isStated = fields.declaredOutcome !== undefined || record[FIELD.type] === 'fail';
+    if (isStated || saysFailed(record[FIELD.failed]) || this.found.size > ERRORS_MAX) return;
+    const reported = [FIELD.error, FIELD.outcome, FIELD.type].map((slot) => record[slot] ?? '');
+    const isKnown = returnsFoundValue(f) ? isUnderstoodError : saysNoAnswer;
+    const textOf = (value: Json): string => (typeof value === 'object' ? JSON.stringify(value) : String(value));
+    if (reported.some((value) => !GENERIC_ERROR.test(textOf(value)) && value !== '' && isKnown(textOf(value)))) return;
+    for (const slot of [FIELD.error, FIELD.outcome])
+      visitNested(fields.nameOf(slot), record[slot], (field, value = null) => {
+        if (typeof value === 'object' || !hasContent(value) || GENERIC_ERROR.test(String(value))) return;
+        const word = toMarkWord(value, key);
+        this.found.getOrInsert(`${f} ${field} ${word}`, { field, value, word, f, position });
+      });
+  }
+}
+
+/** Throws HistoryError, which starts with `name`. Call this before `interpretHistory`, which renames functions. */
+export function requireNoUnknownWords(unread: UnreadData, { marks, ignored }: ColumnsFlag, name: string): void {
+  const { operations, fields, errors } = unread;
+  const isIgnored = (field: string): boolean => ignored.some((other) => matchesFieldName(field, other));
+  const marksOf = (field: string) => marks.filter((mark) => matchesFieldName(field, mark.field));
+  const mayAnswer = ({ f }: UnknownError): boolean => returnsFoundValue(f) || isConditional(f);
+  // An error that a plain update gets too is no answer.
+  const failures = new Set(errors.filter((error) => !mayAnswer(error)).map(({ word }) => word));
+  const doubt =
+    errors.find((error) => !failures.has(error.word) && !isIgnored(error.field)) ??
+    fields
+      .values()
+      .filter((field) => !isOrdinary(field))
+      .map((field) => findOddWord(field, operations, marksOf(field.name)))
+      .find((found) => found !== undefined);
+  if (doubt === undefined) return;
+  const { field, value, word, f, position } = doubt;
+  const { line, file } = unread.locationAt(position);
+  const answer = returnsFoundValue(f) ? 'absent' : isConditional(f) ? 'refused' : 'fail';
+  // Other functions may leave the field blank because they do not use it.
+  const mark = { field, word: word === '*' ? undefined : word, functions: isBlankWord(word) ? [f] : undefined };
+  const what = `"${field}" of this ${f} is ${word === NO_WORD ? 'empty' : shortJson(value)}, which may be its outcome`;
+  const ignore = `; if the field means nothing, pass --columns ignore=${sanitiseFieldName(field)}`;
+  throw new HistoryError(what + describeMarks(mark, ['info', answer]) + ignore, line).in(file).in(name);
+}
+
+const isOrdinary = (field: UnreadField): boolean =>
+  isRequestField(field) || isDataName(field.name) || ORDINARY_NAME.test(splitIntoWords(field.name).at(-1) ?? '');
+
+/** The name of a machine or a request, such as "n2" or "10.0.0.1:2379", or a measurement. Codes have capitals. */
+const isLabel = (value: Json): boolean =>
+  typeof value === 'string'
+    ? !/\s|^[A-Z]+\d*$|^\d{1,3}$/.test(value) && /\d|^.$/.test(value)
+    : typeof value === 'number' && !Number.isInteger(value);
+
+/**
+ * A read that returned a value has certainly succeeded. So a word is odd if no such read has it, and it sets some
+ * successful calls of a function apart from the others.
+ * @param marks those that `--columns` has for this field
+ */
+function findOddWord(
+  { name, atCompletion }: UnreadField,
+  operations: readonly Operation[],
+  marks: readonly OutcomeMark[],
+): UnknownError | undefined {
+  const calls = operations.flatMap(({ f, key, outcome, result }, position) => {
+    const value = atCompletion[position] ?? null;
+    const word = toMarkWord(value, key);
+    const { meaning } = marks.find((mark) => isMarkOf(mark, word, standardFunctionName(f))) ?? {};
+    if (outcome !== 'ok' || (meaning ?? 'ok') !== 'ok' || (isConditional(f) && result === false)) return [];
+    const isProven = meaning === 'ok' || (returnsFoundValue(f) && hasContent(result));
+    return { field: name, value, word, f, position, isProven };
+  });
+  if (calls.some(({ value }) => isLabel(value))) return undefined;
+  if (new Set(calls.map(({ word }) => word)).size > CODES_MAX)
+    for (const call of calls) if (hasContent(call.value)) call.word = '*';
+  const proven = new Set(calls.filter(({ isProven }) => isProven).map(({ word }) => word));
+  for (const peers of Map.groupBy(calls, ({ f }) => f).values()) {
+    const byWord = [...Map.groupBy(peers, ({ word }) => word)].sort(([, a], [, b]) => b.length - a.length);
+    const shared = byWord.filter(([word]) => proven.has(word) && !isBlankWord(word));
+    const [success] = shared[0] ?? byWord.find(([word]) => proven.has(word)) ?? byWord[0] ?? [];
+    const odd = byWord.find(([word]) => word !== success && !proven.has(word))?.[1][0];
+    // Numbers are codes only beside one of the usual codes of success.
+    const areCounts = peers.every(({ value }) => typeof value === 'number' && value !== 0 && value !== 200);
+    if (odd !== undefined && shared.length < 2 && !areCounts) return odd;
+  }
+  return undefined;
+}
