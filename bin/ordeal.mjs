@@ -2,11 +2,10 @@
 // The `ordeal` command: finds the compiled program, compiles it first in a checkout whose sources have changed, and
 // runs it.
 import { existsSync } from 'node:fs';
+import module from 'node:module';
 import { fileURLToPath, pathToFileURL } from 'node:url';
 import { exitIfNodeIsTooOld } from './node-version.mjs';
 
-const EXIT_PASS = 0;
-const EXIT_VIOLATION = 1;
 const EXIT_BROKEN = 4;
 const EXIT_USAGE = 64;
 const EXIT_STOPS_BISECT = 128;
@@ -38,7 +37,10 @@ for (const stream of [process.stdout, process.stderr])
     process.exit(141);
   });
 const directory = await findCompiledDirectory();
-returnedCode = (await tryFastCheck()) ?? (await runMain());
+// Node's default is the temporary folder, where other users can write. A read-only installation does without a cache.
+module.enableCompileCache(`${directory}/compile-cache`);
+const { start } = await import(pathToFileURL(`${directory}/main.mjs`).href);
+returnedCode = await start();
 process.exitCode = returnedCode;
 // Timers or sockets that a user's file left open must not keep the process alive after its output is written.
 setInterval(() => process.stdout.writableLength === 0 && process.exit(), 1000).unref();
@@ -57,21 +59,6 @@ function stopBisectOnAbnormalExit() {
       if (event === 'exit' && code !== returnedCode && code < EXIT_STOPS_BISECT) process.exitCode = EXIT_STOPS_BISECT;
     }
   };
-}
-
-async function runMain() {
-  const main = await import(pathToFileURL(`${directory}/main.mjs`).href);
-  return main.start();
-}
-
-/** Runs `ordeal check` from a small bundle that starts faster. Returns null if the whole program is needed. */
-async function tryFastCheck() {
-  if (process.argv[2] !== 'check') return null;
-  const { loadCached } = await import('./cached-script.mjs');
-  const { exports, hasCache, saveCache } = loadCached(`${directory}/fast-start.cjs`);
-  const exitCode = await exports.runFastCheck(process.argv.slice(3), hasCache);
-  if (exitCode === EXIT_PASS || exitCode === EXIT_VIOLATION) saveCache();
-  return exitCode;
 }
 
 async function findCompiledDirectory() {

@@ -7,12 +7,10 @@ import { Command, CommanderError } from 'commander';
 import { EXIT_USAGE } from '../history/outcome.ts';
 import { ordealVersion } from '../runtime/compiled.ts';
 import { escapeInvisible } from '../runtime/escape-invisible.ts';
-import { setMountRoot } from '../world/processes/disk/mount.ts';
 import { type CommandFactory, SUBCOMMANDS, type Subcommand } from './commands.ts';
 import { redirectDefaultResults } from './default-results.ts';
 import { reportFatalError } from './fatal-error.ts';
 import { formatExamples, type HelpExample, wrapHelp } from './output/help-text.ts';
-import { runInWatchedChild } from './run/parent-process.ts';
 
 const EXAMPLES: readonly HelpExample[] = [
   { command: 'ordeal run', explanation: 'Run a trial of the built-in cluster, with faults' },
@@ -41,13 +39,17 @@ const STORES_TRIALS = [
   'report',
 ];
 
+const WATCHED_COMMANDS = ['run', 'maelstrom'];
+
 /** `git bisect run` would take a lower code for a bad commit. */
 const EXIT_STOPS_BISECT = 128;
 
 /** Runs this process's command line; returns the exit code. */
 export async function start(): Promise<number> {
   const argv = process.argv.slice(2);
-  return (await runInWatchedChild(argv)) ?? main(argv);
+  if (!WATCHED_COMMANDS.includes(argv[0] ?? '')) return main(argv);
+  const { runInWatchedChild } = await import('./run/parent-process.ts');
+  return (await runInWatchedChild()) ?? main(argv);
 }
 
 /** Runs one command line; returns the exit code. */
@@ -82,10 +84,10 @@ export async function buildProgram(
     .addHelpText('after', formatExamples(EXAMPLES))
     .addHelpText('after', HELP_NOTES)
     .configureHelp({ subcommandTerm: (command) => command.name() })
-    .hook('preAction', (_, command) => {
+    .hook('preAction', async (_, command) => {
       redirectDefaultResults(command);
       const { store } = command.opts<{ store?: string }>();
-      if (store !== undefined) setMountRoot(store);
+      if (store !== undefined) (await import('../world/processes/disk/mount.ts')).setMountRoot(store);
     })
     .hook('postAction', async (_, command) => {
       if (STORES_TRIALS.includes(argv[0] ?? '')) (await import('./list-failures.ts')).listFailures(command.opts());

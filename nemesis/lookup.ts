@@ -2,18 +2,21 @@
 
 import type { Fault } from './fault.ts';
 import { HUNT_FAULTS, SERVER_HUNT_FAULTS } from './lists.ts';
-import { BUILT_IN_FAULTS } from './registry.ts';
-import { type FaultTraits, NO_TRAITS } from './traits.ts';
+import { BUILT_IN_TRAITS, type FaultTraits, NO_TRAITS } from './traits.ts';
+
+export type DescribedFault = Pick<Fault, 'name' | 'traits'>;
 
 /** A fault, its name (perhaps with a role, as in "kill:cache"), an entry of a schedule, or a record. */
-export type NamedFault = string | Fault | { readonly kind: string };
+export type NamedFault = string | DescribedFault | { readonly kind: string };
 
 /** Whether a fault does something, such as `crashesNodes`. */
 export type FaultPredicate = (fault: NamedFault) => boolean;
 
+export const TRAITS_BY_NAME: ReadonlyMap<string, FaultTraits> = new Map(Object.entries(BUILT_IN_TRAITS));
+
 /** A custom fault has no traits, and neither has a stored one that this version does not know. */
 export function faultTraits(fault: NamedFault): FaultTraits {
-  if (typeof fault === 'string') return BUILT_IN_FAULTS.get(withoutRole(fault))?.traits ?? NO_TRAITS;
+  if (typeof fault === 'string') return TRAITS_BY_NAME.get(withoutRole(fault)) ?? NO_TRAITS;
   return 'traits' in fault ? fault.traits : faultTraits(fault.kind);
 }
 
@@ -45,15 +48,14 @@ export const isConfined = (name: string): boolean => name.includes(':');
 export const delaysAnyLink = (name: string): boolean => delaysMessages(name) && !isConfined(name);
 
 /** The usual fault that does something, for when the user has named none that does. */
-export function findBuiltInFault(does: (fault: Fault) => boolean): Fault {
+export function findBuiltInFault(does: FaultPredicate): DescribedFault {
   const usual = [...HUNT_FAULTS, ...SERVER_HUNT_FAULTS];
-  const found = [...BUILT_IN_FAULTS.values()].find((fault) => usual.includes(fault.name) && does(fault));
-  if (found === undefined) throw new Error(`no built-in fault satisfies ${does}`);
-  return found;
+  for (const [name, traits] of TRAITS_BY_NAME) if (usual.includes(name) && does(name)) return { name, traits };
+  throw new Error(`no built-in fault satisfies ${does}`);
 }
 
 /** The plain fault that a strike of a chase amounts to. */
-export function faultOfStrike(strike: string): Fault {
+export function faultOfStrike(strike: string): DescribedFault {
   if (strike === 'kill') return findBuiltInFault(crashesOnly);
   return findBuiltInFault(strike === 'pause' ? freezesNodes : blocksLinks);
 }

@@ -55,6 +55,59 @@ export const NO_TRAITS: FaultTraits = {
   words: null,
 };
 
+/**
+ * By name, in the order of the registry. They are kept apart from the faults, so that describing a history loads no
+ * fault and no schema.
+ */
+export const BUILT_IN_TRAITS = {
+  partition: { ...NO_TRAITS, messages: 'blocked', targeting: 'one-node' },
+  kill: {
+    ...NO_TRAITS,
+    processes: 'crashed',
+    targeting: 'any-nodes',
+    words: { noun: 'kill', begin: 'kill', end: 'restart', happened: 'was killed', label: 'killed' },
+  },
+  pause: {
+    ...NO_TRAITS,
+    processes: 'frozen',
+    targeting: 'any-nodes',
+    words: { noun: 'pause', begin: 'pause', end: 'resume', happened: 'was paused', label: 'paused' },
+  },
+  clock: { ...NO_TRAITS, shiftsClocks: true, targeting: 'one-node' },
+  slow: { ...NO_TRAITS, messages: 'delayed' },
+  lossy: { ...NO_TRAITS, messages: 'lost' },
+  disk: { ...NO_TRAITS, files: 'failing', targeting: 'one-node' },
+  membership: { ...NO_TRAITS, members: 'resized', targeting: 'follows-cluster' },
+  transfer: { ...NO_TRAITS, handsOver: true, targeting: 'follows-cluster' },
+  compact: { ...NO_TRAITS, files: 'compacted', targeting: 'one-node' },
+  wipe: { ...NO_TRAITS, files: 'erased', members: 'replaced' },
+  flip: { ...NO_TRAITS, files: 'corrupted', members: 'replaced' },
+  chase: { ...NO_TRAITS, strikesRepeatedly: true, targeting: 'follows-cluster' },
+  'message-type': { ...NO_TRAITS, messages: 'filtered', targeting: 'follows-cluster' },
+  power: {
+    ...NO_TRAITS,
+    processes: 'crashed',
+    files: 'unsynced-lost',
+    targeting: 'any-nodes',
+    words: { noun: 'power cut', begin: 'cut the power of', end: 'restart', happened: 'lost power', label: 'power cut' },
+  },
+  'late-request': NO_TRAITS,
+  'lost-reply': NO_TRAITS,
+  'clean-stop': {
+    ...NO_TRAITS,
+    processes: 'crashed',
+    letsClose: true,
+    targeting: 'any-nodes',
+    words: {
+      noun: 'clean stop',
+      begin: 'send SIGTERM to',
+      end: 'restart',
+      happened: 'was stopped cleanly',
+      label: 'clean stop',
+    },
+  },
+} satisfies Record<string, FaultTraits>;
+
 /** For a restart that is no fault of its own, such as the one after a disk error. */
 export const RESTART_TRAITS: FaultTraits = {
   ...NO_TRAITS,

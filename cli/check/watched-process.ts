@@ -13,11 +13,11 @@ import { escapeToOneLine } from '../../runtime/escape-invisible.ts';
 import { describeFullHeap, readHeapLimitBytes } from '../../runtime/heap.ts';
 import { mayRerunInChild, notifyParent, rerunInChild } from '../../runtime/process/watch-child.ts';
 import { isFileName } from '../../trial/spec/file-name.ts';
-import type { JudgeFlags } from '../flags/checker.ts';
+import { type JudgeFlags, needsProject } from '../flags/checker.ts';
 import { print, printJson, printProblem } from '../output/print.ts';
 import { buildCheckedFileJson } from './json.ts';
 
-export interface WatchFlags extends JudgeFlags {
+interface WatchFlags extends JudgeFlags {
   readonly memory: number;
   readonly json?: boolean;
   readonly join?: true;
@@ -37,12 +37,13 @@ const KILLED = 'the check was killed, probably for too little memory; lower --me
 
 export const reportProgress = notifyParent<Progress>;
 
-export function needsWatching(paths: readonly string[], flags: WatchFlags, loadsProject: boolean): boolean {
-  if (!mayRerunInChild()) return false;
+export function needsWatching(paths: readonly string[], flags: WatchFlags): boolean {
+  // A child repeats this process's command line, which is another one if a program has called `main`.
+  if (process.argv[2] !== 'check' || !mayRerunInChild()) return false;
   // A child would not inherit the descriptor that a shell opens for `<(command)`.
   if (paths.some((path) => /^\/(?:dev|proc\/self)\/fd\//.test(path))) return false;
   // A project may name a user's model, and beside loading the project a child costs little.
-  if (loadsProject) return true;
+  if (needsProject({ ...flags, model: undefined })) return true;
   const inputBytes = listInputSizes(paths).reduce(
     (total, size) => (flags.join ? total + size : Math.max(total, size)),
     0,
@@ -55,7 +56,7 @@ export function needsWatching(paths: readonly string[], flags: WatchFlags, loads
 }
 
 /** An estimate for each file, unpacked. Empty for a wrong path, which the check itself reports. */
-export function listInputSizes(paths: readonly string[]): number[] {
+function listInputSizes(paths: readonly string[]): number[] {
   try {
     return listHistoryFiles(paths).map(estimateBytes);
   } catch {

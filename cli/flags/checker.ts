@@ -72,6 +72,14 @@ export const needsProject = (flags: JudgeFlags): boolean =>
   flags.workload !== undefined ||
   (isFileName(flags.model ?? '') && flags.loadedModel === undefined);
 
+/** Undefined unless `--model` names a file, and nothing else needs the project. */
+export async function loadModelWithoutProject(flags: JudgeFlags): Promise<UserModel | undefined> {
+  const { model = '', ...others } = flags;
+  if (!isFileName(model) || needsProject(others)) return undefined;
+  const { loadPlainModel } = await import('../../trial/imported/plain-model.ts');
+  return (await loadPlainModel(model)) ?? undefined;
+}
+
 /**
  * The project's code is imported only when needed: that loads every system and schema, which takes longer than most
  * checks.

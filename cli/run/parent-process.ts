@@ -15,7 +15,6 @@ import { printProblem } from '../output/print.ts';
 import { onShutdownRequest, type RunProcessState } from '../shutdown.ts';
 import type { StartedTrialNote } from './crash.ts';
 
-const WATCHED_COMMANDS = ['run', 'maelstrom'];
 const ACKNOWLEDGE_TIMEOUT_MS = 6000;
 /** These signals ask a process to end. Any other is a crash. */
 const SHUTDOWN_SIGNALS = ['SIGINT', 'SIGTERM', 'SIGHUP', 'SIGPIPE'];
@@ -23,8 +22,7 @@ const SHUTDOWN_SIGNALS = ['SIGINT', 'SIGTERM', 'SIGHUP', 'SIGPIPE'];
 export const writeTrialNote = notifyParent<StartedTrialNote>;
 
 /** Resolves to the command's exit code if another process has run it, and to null if this one should. */
-export async function runInWatchedChild([command = '']: readonly string[]): Promise<number | null> {
-  if (!WATCHED_COMMANDS.includes(command)) return null;
+export async function runInWatchedChild(): Promise<number | null> {
   if (isWatched) {
     endWithParent();
     notifyParent<RunProcessState>('running');

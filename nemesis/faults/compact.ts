@@ -4,14 +4,14 @@ import type { NodeId } from '../../world/world.ts';
 import { type AdminResult, askNode } from '../admin.ts';
 import type { Fault } from '../fault.ts';
 import { drawTarget, mapConcurrently, resolveTargets, targetSchema } from '../targets/targets.ts';
-import { NO_TRAITS } from '../traits.ts';
+import { BUILT_IN_TRAITS } from '../traits.ts';
 
 const TIMEOUT_NS = 2_000_000_000;
 
 export const compact: Fault = {
   name: 'compact',
   summary: 'nodes compact their log into a snapshot at an awkward moment',
-  traits: { ...NO_TRAITS, files: 'compacted', targeting: 'one-node' },
+  traits: BUILT_IN_TRAITS.compact,
   needs: ['compact'],
   paramsSchema: targetSchema,
   draw: (draw, occurrence, nodes) => drawTarget(draw, occurrence, nodes, ['one', 'leader', 'majority', 'all']),

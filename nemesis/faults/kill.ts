@@ -18,7 +18,7 @@ import {
 } from '../../world/world.ts';
 import type { Fault } from '../fault.ts';
 import { actualTargetKind, drawTarget, mapConcurrently, resolveTargets, targetSchema } from '../targets/targets.ts';
-import { NO_TRAITS } from '../traits.ts';
+import { BUILT_IN_TRAITS } from '../traits.ts';
 import { crashParams, listCrashableStates, waitForCrashPoint } from './at-crash-point.ts';
 
 /** Each key selects an independent seeded random number. Keys 0 and 1 are reserved for the target. */
@@ -36,12 +36,7 @@ const STALLED_SYNC_DELAY_NS = 60_000 * MS;
 export const kill: Fault = {
   name: 'kill',
   summary: 'one, several or all nodes are killed and restart; only raft and defineNode nodes lose their unsynced data',
-  traits: {
-    ...NO_TRAITS,
-    processes: 'crashed',
-    targeting: 'any-nodes',
-    words: { noun: 'kill', begin: 'kill', end: 'restart', happened: 'was killed', label: 'killed' },
-  },
+  traits: BUILT_IN_TRAITS.kill,
   needs: ['kill'],
   hook: 'kill',
   paramsSchema: schema,

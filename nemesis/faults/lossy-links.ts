@@ -2,7 +2,7 @@
 
 import { z } from 'zod';
 import { between, type Draw } from '../../runtime/draw.ts';
-import { NO_TRAITS } from '../traits.ts';
+import { BUILT_IN_TRAITS } from '../traits.ts';
 import { defineLinkFault } from './link-fault.ts';
 
 /** Each key selects an independent seeded random number. Keys 0 and 1 are reserved for the target. */
@@ -13,7 +13,7 @@ const schema = z.object({ lossPpm: z.number().int(), duplicatePpm: z.number().in
 export const lossy = defineLinkFault({
   name: 'lossy',
   summary: 'links lose 1 to 40 % of the messages and deliver up to 20 % twice',
-  traits: { ...NO_TRAITS, messages: 'lost' },
+  traits: BUILT_IN_TRAITS.lossy,
   needs: ['links', 'messages'],
   draw: (draw: Draw, occurrence) => ({
     lossPpm: between(draw(occurrence, DRAW_KEY.loss), 10_000, 400_000),

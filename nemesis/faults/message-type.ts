@@ -13,7 +13,7 @@ import type { FilterCounts, FirstMatch, RemoveFilter } from '../../world/message
 import { requireControl } from '../../world/world.ts';
 import { type ActiveFault, type Fault, type FaultEffect, type NemesisContext, toFaultEffect } from '../fault.ts';
 import { waitForElection } from '../scheduling/election-wait.ts';
-import { NO_TRAITS } from '../traits.ts';
+import { BUILT_IN_TRAITS } from '../traits.ts';
 
 /** Each key selects an independent seeded random number. */
 const DRAW_KEY = { action: 0, nth: 1, nthMax: 2, afterElection: 3 } as const;
@@ -39,7 +39,7 @@ type Params = z.infer<typeof schema>;
 export const messageType: Fault = {
   name: 'message-type',
   summary: 'every message of one type is lost or held back, sometimes right after an election',
-  traits: { ...NO_TRAITS, messages: 'filtered', targeting: 'follows-cluster' },
+  traits: BUILT_IN_TRAITS['message-type'],
   needs: ['links', 'message-types'],
   paramsSchema: schema,
   draw: (draw, occurrence) => ({

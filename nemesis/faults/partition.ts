@@ -7,7 +7,7 @@ import type { ActiveFault, Fault, NemesisContext } from '../fault.ts';
 import { discountIfBypassed } from '../links.ts';
 import { currentMembers, likelyLeader, narrowToGroup } from '../targets/targets.ts';
 import { formatNodeSet } from '../targets/voters.ts';
-import { NO_TRAITS } from '../traits.ts';
+import { BUILT_IN_TRAITS } from '../traits.ts';
 import { prepareReopening, reopenSchema } from './reopen-links.ts';
 
 /** Each key selects an independent seeded random number. */
@@ -39,7 +39,7 @@ export const partition: Fault = {
   name: 'partition',
   summary:
     'one node, a minority or the leader is cut off; or the cluster is split into halves, a ring or a bridge; or links work in one direction only',
-  traits: { ...NO_TRAITS, messages: 'blocked', targeting: 'one-node' },
+  traits: BUILT_IN_TRAITS.partition,
   needs: ['links'],
   hook: 'cut',
   paramsSchema: partitionSchema,

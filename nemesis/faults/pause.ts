@@ -3,17 +3,12 @@
 import { type Evidence, requireControl } from '../../world/world.ts';
 import type { Fault } from '../fault.ts';
 import { actualTargetKind, drawTarget, mapConcurrently, resolveTargets, targetSchema } from '../targets/targets.ts';
-import { NO_TRAITS } from '../traits.ts';
+import { BUILT_IN_TRAITS } from '../traits.ts';
 
 export const pause: Fault = {
   name: 'pause',
   summary: 'one, several or all nodes freeze and later resume',
-  traits: {
-    ...NO_TRAITS,
-    processes: 'frozen',
-    targeting: 'any-nodes',
-    words: { noun: 'pause', begin: 'pause', end: 'resume', happened: 'was paused', label: 'paused' },
-  },
+  traits: BUILT_IN_TRAITS.pause,
   needs: ['pause'],
   hook: 'pause',
   paramsSchema: targetSchema,

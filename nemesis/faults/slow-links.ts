@@ -2,7 +2,7 @@
 
 import { z } from 'zod';
 import { between, type Draw } from '../../runtime/draw.ts';
-import { NO_TRAITS } from '../traits.ts';
+import { BUILT_IN_TRAITS } from '../traits.ts';
 import { defineLinkFault } from './link-fault.ts';
 
 /** Each key selects an independent seeded random number. Keys 0 and 1 are reserved for the target. */
@@ -19,7 +19,7 @@ export const slow = defineLinkFault({
   name: 'slow',
   needs: ['links', 'delay'],
   summary: 'messages are delayed by 5 to 150 ms and reordered; bandwidth is sometimes limited',
-  traits: { ...NO_TRAITS, messages: 'delayed' },
+  traits: BUILT_IN_TRAITS.slow,
   draw: (draw: Draw, occurrence) => ({
     delayNs: between(draw(occurrence, DRAW_KEY.delay), 5, 150) * 1_000_000,
     jitterNs: between(draw(occurrence, DRAW_KEY.jitter), 0, 100) * 1_000_000,

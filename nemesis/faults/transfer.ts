@@ -5,7 +5,7 @@ import { type Draw, shuffle } from '../../runtime/draw.ts';
 import { askNode, watchAdminChange } from '../admin.ts';
 import type { Fault } from '../fault.ts';
 import { currentLeader, currentMembers } from '../targets/targets.ts';
-import { NO_TRAITS } from '../traits.ts';
+import { BUILT_IN_TRAITS } from '../traits.ts';
 
 /** With `to` or `via` it asks only once, because such a transfer is meant to fail. */
 const schema = z.object({
@@ -23,7 +23,7 @@ const RETRY_INTERVAL_NS = 50_000_000;
 export const transfer: Fault = {
   name: 'transfer',
   summary: 'leadership is handed over on request',
-  traits: { ...NO_TRAITS, handsOver: true, targeting: 'follows-cluster' },
+  traits: BUILT_IN_TRAITS.transfer,
   needs: ['transfer'],
   paramsSchema: schema,
   draw: (draw: Draw, occurrence, nodes) => ({ order: shuffle(draw, occurrence, nodes) }),

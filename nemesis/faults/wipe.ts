@@ -2,13 +2,13 @@
 
 import { z } from 'zod';
 import { requireControl } from '../../world/world.ts';
-import { NO_TRAITS } from '../traits.ts';
+import { BUILT_IN_TRAITS } from '../traits.ts';
 import { defineNodeLossFault } from './node-loss.ts';
 
 export const wipe = defineNodeLossFault({
   name: 'wipe',
   summary: 'a node loses its disk, and is replaced by a new member or left out',
-  traits: { ...NO_TRAITS, files: 'erased', members: 'replaced' },
+  traits: BUILT_IN_TRAITS.wipe,
   needs: 'wipe',
   draw: () => ({}),
   parameters: z.object({}),

@@ -7,6 +7,7 @@ import { type Draw, draws } from '../../runtime/draw.ts';
 import type { NodeId } from '../../world/world.ts';
 import type { Fault } from '../fault.ts';
 import type { Hop } from '../faults/chase/hops.ts';
+import type { DescribedFault } from '../lookup.ts';
 import type { ScheduledFault } from './schedule.ts';
 
 export const paramsOf = ({ asked }: ScheduledFault): FaultParams => keepValidFields(faultParamsSchema, asked);
@@ -25,17 +26,20 @@ export const drawParams = (fault: Fault, draw: Draw, occurrence: number, nodes: 
 export const drawSeedParams = (fault: Fault, seed: number, occurrence: number, nodes: readonly NodeId[]): FaultParams =>
   drawParams(fault, draws(seed, `nemesis.${fault.name}`), occurrence, nodes);
 
-export const canAim = ({ traits: { targeting } }: Fault): boolean =>
+export const canAim = ({ traits: { targeting } }: DescribedFault): boolean =>
   targeting === 'any-nodes' || targeting === 'one-node';
 
 /** Overrides drawn parameters so that the fault hits these nodes. Empty if the fault cannot be aimed. */
-export function buildAimParams(fault: Fault, target: 'one' | 'minority' | 'leader' | 'others' | 'all'): FaultParams {
+export function buildAimParams(
+  fault: DescribedFault,
+  target: 'one' | 'minority' | 'leader' | 'others' | 'all',
+): FaultParams {
   if (!canAim(fault)) return {};
   return fault.traits.messages === 'blocked' ? { shape: target } : { target };
 }
 
 /** All parameters of a fault that stops or cuts off the leader. If no node reports that it leads, the first is hit. */
-export const buildLeaderOutageParams = (fault: Fault, nodes: readonly NodeId[]): FaultParams => ({
+export const buildLeaderOutageParams = (fault: DescribedFault, nodes: readonly NodeId[]): FaultParams => ({
   ...buildAimParams(fault, 'leader'),
   ...(fault.traits.messages === 'blocked' && { mode: 'drop' }),
   order: [...nodes],

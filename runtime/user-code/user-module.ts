@@ -9,10 +9,6 @@ import path from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { compiledPath } from '../compiled.ts';
 import { createResolveHook } from './import-hooks.ts';
-import { isPlainModule } from './plain-module.ts';
-
-/** A script that starts from a code cache cannot use `import()`, so bin/cached-script.mjs lends it this function. */
-declare const importFromHost: ((url: string) => Promise<{ readonly [name: string]: unknown }>) | undefined;
 
 /** Which loader hooks this thread has registered so far. */
 let registeredHooks: 'nothing' | 'JavaScript' | 'TypeScript' = 'nothing';
@@ -32,12 +28,11 @@ export const isTypeScript = (file: string): boolean => /\.[cm]?tsx?$/.test(file)
  */
 export async function importUserModule(file: string): Promise<{ readonly [name: string]: unknown }> {
   if (isTypeScript(file)) registerTsx();
-  else if (registeredHooks === 'nothing' && !isPlainModule(file)) {
+  else if (registeredHooks === 'nothing') {
     registerImportHooks();
     registeredHooks = 'JavaScript';
   }
-  const url = pathToFileURL(path.resolve(file)).href;
-  return typeof importFromHost === 'undefined' ? import(url) : importFromHost(url);
+  return import(pathToFileURL(path.resolve(file)).href);
 }
 
 function registerTsx(): void {

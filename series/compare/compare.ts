@@ -3,8 +3,7 @@
  * schedule and cluster size.
  */
 
-import type { Fault } from '../../nemesis/fault.ts';
-import { blocksLinks, crashesOnly, findBuiltInFault } from '../../nemesis/lookup.ts';
+import { blocksLinks, crashesOnly, type DescribedFault, findBuiltInFault } from '../../nemesis/lookup.ts';
 import { buildLeaderOutageParams, planFault } from '../../nemesis/scheduling/params.ts';
 import type { ScheduledFault } from '../../nemesis/scheduling/schedule.ts';
 import { InputError } from '../../trial/input-error.ts';
@@ -82,7 +81,7 @@ function findSharedFaults(specs: readonly CompleteSpec[], nodes: number, names: 
 }
 
 /** Takes the leader away long enough for the others to elect a new one, even if that takes two attempts. */
-function buildLeaderOutage(outage: Fault, timeMs: number, nodes: number): ScheduledFault {
+function buildLeaderOutage(outage: DescribedFault, timeMs: number, nodes: number): ScheduledFault {
   const timeNs = timeMs * 1_000_000;
   return planFault(outage.name, timeNs / 4, timeNs / 2, buildLeaderOutageParams(outage, nodeNames(nodes)));
 }

@@ -2,7 +2,9 @@
 
 import { afterEach, describe, expect, it } from 'vitest';
 import type { Fault } from '../../nemesis/fault.ts';
+import { TRAITS_BY_NAME } from '../../nemesis/lookup.ts';
 import { BUILT_IN_FAULTS } from '../../nemesis/registry.ts';
+import type { FaultTraits } from '../../nemesis/traits.ts';
 import { renderReport } from '../../reports/trial/report.ts';
 import { isLikely, listFaultPairs } from '../../series/hunt/pairs/catalogue.ts';
 import { SYSTEMS } from '../../systems/registry.ts';
@@ -14,17 +16,28 @@ import { simulateSpec, withOldAnswer } from '../reports/simulated.ts';
 const SCRIPTS_AND_CHECKING_TIME = /<script.*?<\/script>|<dd>[^<]* steps?<\/dd>/gs;
 
 const registry = BUILT_IN_FAULTS as Map<string, Fault>;
+const traits = TRAITS_BY_NAME as Map<string, FaultTraits>;
 const originals = [...registry.values()];
 const base = { seed: 1, world: 'simulator', nodes: 3, spares: 1, keys: 1, timeMs: 2000, ratePerSecond: 30 } as const;
 const simulatable = listPossibleFaults(parseSpec(base), [...registry.keys()]);
+
+it('finds the traits of every built-in fault by its name', () => {
+  expect([...traits]).toEqual(originals.map((fault) => [fault.name, fault.traits]));
+});
 
 describe.each(originals)('a copy of $name', (original) => {
   // The width of a name decides the layout of pictures, so the copy has the same letters.
   const [initial, ...letters] = original.name;
   const copy = { ...original, name: initial + letters.reverse().join('') };
-  const register = () => registry.set(copy.name, copy);
+  const register = () => {
+    registry.set(copy.name, copy);
+    traits.set(copy.name, copy.traits);
+  };
   const renameBack = (text: string) => text.toLowerCase().replaceAll(copy.name, original.name);
-  afterEach(() => void registry.delete(copy.name));
+  afterEach(() => {
+    registry.delete(copy.name);
+    traits.delete(copy.name);
+  });
 
   it('changes nothing unless it is named', () => {
     const describeAll = () => {

@@ -14,12 +14,12 @@ import { guardUserModel, OPERATION_INDEX, runUserJudge } from './guarded-calls.t
 import type { Judge, Model, UserModel } from './user-model.ts';
 
 export function adaptUserModel(
-  { name, own: definition, beforeStep }: UserModel,
+  { name, own: definition }: UserModel,
   operations: readonly Operation[],
 ): HistoryModel | WholeModel {
   return typeof definition === 'function'
     ? adaptJudge(name, definition)
-    : adaptStateMachine(name, definition, operations, beforeStep);
+    : adaptStateMachine(name, definition, operations);
 }
 
 /** The types still say Json, so that users' models that never meet a large integer need not narrow it. */
@@ -30,13 +30,8 @@ export function withBigInts(operation: Operation): Operation {
 }
 
 /** The resulting model accepts every operation name in the history. */
-function adaptStateMachine(
-  name: string,
-  userModel: Model,
-  operations: readonly Operation[],
-  beforeStep?: () => void,
-): HistoryModel {
-  const model = guardUserModel(name, userModel, operations, beforeStep);
+function adaptStateMachine(name: string, userModel: Model, operations: readonly Operation[]): HistoryModel {
+  const model = guardUserModel(name, userModel, operations);
   const adapted: HistoryModel = {
     name,
     summary: '',

@@ -72,8 +72,6 @@ export type Judge = (history: readonly Operation[]) => readonly Finding[] | stri
  * verdicts know a model only by its name.
  */
 export interface UserModel {
-  /** Runs before each step of a state machine, and may throw to end the check. */
-  readonly beforeStep?: () => void;
   readonly name: string;
   readonly own: Model | Judge;
   /** The workload that it came with, if any. */

@@ -23,7 +23,7 @@ import type { Fault, NemesisContext } from '../../fault.ts';
 import { discountIfBypassed, subtractCounts } from '../../links.ts';
 import { currentLeader, mapConcurrently } from '../../targets/targets.ts';
 import { changeVoters } from '../../targets/voters.ts';
-import { NO_TRAITS } from '../../traits.ts';
+import { BUILT_IN_TRAITS } from '../../traits.ts';
 import { provesKill } from '../kill.ts';
 import { provesPause } from '../pause.ts';
 import { CHASE_DRAW_KEY, drawHops, type Hop, hopSchema } from './hops.ts';
@@ -52,7 +52,7 @@ const NO_STATUS: NodeStatus = { role: 'running', term: 0, voters: [], firstIndex
 export const chase: Fault = {
   name: 'chase',
   summary: 'the current leader is cut off, killed or paused at a critical moment; the previous leader recovers',
-  traits: { ...NO_TRAITS, strikesRepeatedly: true, targeting: 'follows-cluster' },
+  traits: BUILT_IN_TRAITS.chase,
   needs: ['links', 'kill', 'pause'],
   paramsSchema: schema,
   hookRetryParams: {

@@ -10,7 +10,7 @@ import { chance } from '../../../runtime/draw.ts';
 import { type Done, type Evidence, requireControl } from '../../../world/world.ts';
 import { type Fault, type FaultEffect, toFaultEffect } from '../../fault.ts';
 import { currentMembers, drawTarget, narrowToGroup, resolveTargets, targetSchema } from '../../targets/targets.ts';
-import { NO_TRAITS } from '../../traits.ts';
+import { BUILT_IN_TRAITS } from '../../traits.ts';
 import { replaceLostNode } from '../node-loss.ts';
 
 /** Each key selects an independent seeded random number. Keys 0 and 1 are reserved for the target. */
@@ -21,7 +21,7 @@ const schema = targetSchema.extend({ truncate: z.boolean(), block: z.uint32(), b
 export const damagedFile: Fault = {
   name: 'flip',
   summary: 'on a minority of nodes, a file gets a flipped bit or is cut short; such a node may refuse to run',
-  traits: { ...NO_TRAITS, files: 'corrupted', members: 'replaced' },
+  traits: BUILT_IN_TRAITS.flip,
   needs: ['files', 'kill'],
   nodesMin: 3,
   paramsSchema: schema,

@@ -10,7 +10,7 @@ import { between, pick } from '../../../runtime/draw.ts';
 import { requireControl } from '../../../world/world.ts';
 import { type Fault, toFaultEffect } from '../../fault.ts';
 import { drawTarget, mapConcurrently, resolveTargets, targetSchema } from '../../targets/targets.ts';
-import { NO_TRAITS } from '../../traits.ts';
+import { BUILT_IN_TRAITS } from '../../traits.ts';
 
 /** Each key selects an independent seeded random number. Keys 0 and 1 are reserved for the target. */
 const DRAW_KEY = { limit: 2, pattern: 3, offset: 4, sign: 5 } as const;
@@ -43,7 +43,7 @@ export function stepBackNsOf({ pattern, offsetMs = 0 }: FaultParams, durationNs:
 export const wallClock: Fault = {
   name: 'clock',
   summary: 'wall clocks jump, strobe or drift by up to 5 minutes either way',
-  traits: { ...NO_TRAITS, shiftsClocks: true, targeting: 'one-node' },
+  traits: BUILT_IN_TRAITS.clock,
   needs: ['wall-clock'],
   uses: 'faketime',
   paramsSchema: schema,

@@ -1,7 +1,7 @@
-/** Which models and maps `check` loads without the whole program, and that their mistakes read the same either way. */
+/** What `check` loads before it judges, and how it reports the mistakes of a model or a map. */
 
 import { spawnSync } from 'node:child_process';
-import { writeFileSync } from 'node:fs';
+import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, it } from 'vitest';
 import { scratchDirectory } from '../../history/scratch.ts';
@@ -10,9 +10,9 @@ import { COMMAND } from '../command.ts';
 const HISTORY = 'client,op,value,result,start,end\n0,write,1,,0,1\n1,read,,1,2,3\n';
 const STEP =
   "(state, { f, value }, result) => (f === 'write' ? value : (result ?? state) === state ? state : undefined)";
-/** Prints the program that calls the model. */
-const INIT = "() => (console.error(/fast-start/.test(new Error().stack) ? 'fast' : 'whole'), null)";
-const MODEL = `export default { init: ${INIT}, step: ${STEP} };`;
+const MODEL = `export default { init: () => null, step: ${STEP} };`;
+const PRINT_IMPORTS = `import { registerHooks } from 'node:module';
+  registerHooks({ load: (url, context, next) => (console.error(url), next(url, context)) });`;
 
 function checkWith(files: { readonly [name: string]: string }, args: string[], nodeFlags: string[] = []) {
   const cwd = scratchDirectory();
@@ -20,22 +20,22 @@ function checkWith(files: { readonly [name: string]: string }, args: string[], n
   return spawnSync(process.execPath, [...nodeFlags, COMMAND, 'check', ...args, 'h.csv'], { cwd, encoding: 'utf8' });
 }
 
-it.each([
-  { what: 'a model and a map', program: 'fast', model: MODEL },
-  {
-    what: 'imports of Node and of plain files',
-    program: 'fast',
-    model: `import 'node:os'; import './map.mjs'; ${MODEL}`,
-  },
-  { what: 'an import of Ordeal', program: 'whole', model: `import { NotDone } from 'ordeal'; ${MODEL}` },
-])('$what: the $program program', ({ program, model }) => {
+it('explains a violation by a model and a map without loading a schema', () => {
   const files = {
-    'model.mjs': model,
+    'print-imports.mjs': PRINT_IMPORTS,
+    'model.mjs': MODEL,
     'map.mjs': 'export default ({ client, op, ...rest }) => ({ ...rest, process: client, f: op });',
+    'h.csv': HISTORY.replace('read,,1', 'read,,2'),
   };
-  const { status, stdout, stderr } = checkWith(files, ['--model', 'model.mjs', '--map', 'map.mjs']);
-  expect({ status, program: stderr.split('\n')[0] }).toEqual({ status: 0, program });
-  expect(stdout).toContain('(2 operations, ./model.mjs,');
+  const args = ['--model', 'model.mjs', '--map', 'map.mjs'];
+  const { status, stdout, stderr } = checkWith(files, args, ['--import', './print-imports.mjs']);
+  expect({ status, stdout }).toEqual({ status: 1, stdout: expect.stringContaining('(2 operations, ./model.mjs,') });
+  const sources = stderr.match(/^file:.*/gm)?.map((url) => readFileSync(new URL(url), 'utf8')) ?? [];
+  const countHolding = (text: string): number => sources.filter((source) => source.includes(text)).length;
+  expect({ check: countHolding('// cli/check/command.ts'), zod: countHolding('node_modules/zod/') }).toEqual({
+    check: 1,
+    zod: 0,
+  });
 });
 
 it.each([
