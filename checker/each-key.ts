@@ -7,7 +7,6 @@ import type { DeclaredCall } from '../history/declarations/declaration.ts';
 import { type KnownKeys, readsManyKeys, splitIntoKeyReads } from '../history/declarations/key-reads.ts';
 import { isDelete, isPlainRead, isPlainWrite } from '../history/declarations/questions.ts';
 import type { Operation } from '../history/operation.ts';
-import { collectFunctionNames } from '../history/operation-names.ts';
 import { kindOf } from './explain/kinds.ts';
 import type { HistoryModel } from './models/history-model.ts';
 import type { JudgeLinearizable } from './models/whole/whole-model.ts';
@@ -17,9 +16,9 @@ import type { Anomaly, Verdict } from './verdict.ts';
 const isRegisterOperation = (call: DeclaredCall): boolean => isPlainRead(call) || isPlainWrite(call) || isDelete(call);
 
 /** Whether the model has a read of many keys, and the history otherwise only the operations of registers. */
-export function needsKeyCheck({ traits, functions }: HistoryModel, operations: readonly Operation[]): boolean {
+export function needsKeyCheck({ traits, functions }: HistoryModel, used: readonly string[]): boolean {
   if (traits.holds !== 'value' || !Object.keys(functions).some((f) => readsManyKeys({ f }))) return false;
-  return [...collectFunctionNames(operations)].every((f) => readsManyKeys({ f }) || isRegisterOperation({ f }));
+  return used.every((f) => readsManyKeys({ f }) || isRegisterOperation({ f }));
 }
 
 /** The search needs an index for each operation, so the reads that an operation is split into get new ones. */

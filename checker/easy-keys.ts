@@ -1,16 +1,19 @@
 /**
  * A first pass of the linearizability check (linearizability.ts) over a long history with many independent parts: its
- * keys, or the elements of a set. Most parts pass after a few search steps. Checking them in small batches keeps their
- * operations in the processor's cache, and lets the checker's copies be freed right away. The remaining parts get the
- * full search, which shares its time among them and explains violations.
+ * keys, or the elements of a set. Most parts pass after a few search steps, and what was built for them is freed right
+ * away. Only the remaining parts get the full search, which shares its time among them and explains violations.
  */
 
+import { type OperationColumns, REGISTER_ACCESSES } from '../history/columns.ts';
 import { canonicalJson } from '../history/formats/syntax/map-keys.ts';
-import type { Operation } from '../history/operation.ts';
+import type { Json, Operation } from '../history/operation.ts';
+import { ColumnSearch } from './column-search.ts';
 import { type HistoryModel, ModelError } from './models/history-model.ts';
 import { isConstraining } from './models/registry.ts';
 import { HistoryError } from './porcupine-ts/src/operation.ts';
 
+/** On a shorter history, compiling a second search takes longer than it saves. */
+export const COLUMN_SEARCH_OPERATIONS_MIN = 500;
 /** Shorter histories fit the cache as they are. */
 export const LONG_HISTORY_OPERATIONS = 50_000;
 const BATCH_OPERATIONS = 1000;
@@ -22,6 +25,32 @@ export interface QuickChecks {
   /** Whether the operations on one element are a linearization as they stand. */
   passesInCallOrder(operations: readonly Operation[]): boolean;
   passesWithin(stepsMax: number, batch: readonly Operation[]): boolean;
+}
+
+/** The model's side of `dropEasyKeys`. */
+export interface Certifier {
+  /** Throws if an operation is invalid for the model. */
+  validate(operations: readonly Operation[]): unknown;
+  /** Replays the operations of a key in the order of these indexes. */
+  isLinearization(operations: readonly Operation[], order: readonly number[]): boolean;
+  isInterrupted(): boolean;
+  addEffort(effort: { readonly concurrencyMax: number; readonly steps: number }): void;
+}
+
+/** Judges registers from their columns. Returns the operations of the keys that are not known to pass. */
+export function dropEasyKeys(history: OperationColumns, initial: Json, certifier: Certifier): readonly Operation[] {
+  const hasOnlyRegisters = history.functions.names.every((f) => REGISTER_ACCESSES.has(f));
+  if (history.length < COLUMN_SEARCH_OPERATIONS_MIN || !hasOnlyRegisters) return history.objects;
+  if (!passesIfValid(() => certifier.validate(history.representatives) !== null)) return history.objects;
+  const search = new ColumnSearch(history, initial);
+  const remaining: number[] = [];
+  for (const positions of history.byKey) {
+    const order = certifier.isInterrupted() ? null : search.findOrder(positions);
+    if (order !== null && certifier.isLinearization(history.select(positions), order)) continue;
+    for (const position of positions) remaining.push(position);
+  }
+  certifier.addEffort(search);
+  return remaining.length === history.length ? history.objects : history.select(Int32Array.from(remaining).sort());
 }
 
 /** Returns the operations of the parts that are not known to pass. */

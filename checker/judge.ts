@@ -5,6 +5,7 @@
  */
 
 import { runInNewContext } from 'node:vm';
+import { type History, listOperations, OperationColumns } from '../history/columns.ts';
 import type { Operation } from '../history/operation.ts';
 import { buildVerdictReasons } from '../history/reasons/reason.ts';
 import { judgeEachKey, needsKeyCheck } from './each-key.ts';
@@ -12,7 +13,7 @@ import { isWeakConsistency } from './expectations.ts';
 import type { Swap } from './explain/registers.ts';
 import { DEFAULT_TIME_MS, type JudgeOptions, OVERTIME_MS, toStoredJudging } from './judge-options.ts';
 import { isNotNilRead, judgeLinearizable, NIL_READS_IGNORED_NOTE, withReason } from './linearizability.ts';
-import { accountForMalformed, MalformedAnswer, type SeparatedAnswers, separateMalformed } from './malformed.ts';
+import { accountForMalformed, MalformedAnswer, separateMalformed } from './malformed.ts';
 import { useModelNames } from './models/function-names.ts';
 import { type HistoryModel, ModelError } from './models/history-model.ts';
 import { listInitialWrites, removeInitialWrites, takesInitialWrites } from './models/initial-values.ts';
@@ -22,7 +23,7 @@ import type { JudgeLinearizable, WholeModel } from './models/whole/whole-model.t
 import { ModelContractError } from './porcupine-ts/src/model.ts';
 import { HistoryError } from './porcupine-ts/src/operation.ts';
 import { findSurvivingConsistency, judgeWeakConsistency } from './sessions/verdict.ts';
-import { countHistory } from './statistics.ts';
+import { countHistory, type HistoryCounts } from './statistics.ts';
 import { addAuditReasons, auditRecord, type RecordAudit } from './unjudged.ts';
 import type { Verdict } from './verdict.ts';
 
@@ -55,33 +56,31 @@ export function judgeOrError(
  * on the whole history.
  */
 export function judgeWellFormed(
-  recorded: readonly Operation[],
+  history: History,
   requested: JudgeOptions,
-): (SeparatedAnswers & { readonly verdict: Verdict; readonly audit: RecordAudit | null }) | ModelError | HistoryError {
+):
+  | (Pick<PreparedHistory, 'wellFormed' | 'malformed' | 'audit'> & { readonly verdict: Verdict })
+  | ModelError
+  | HistoryError {
   const startedMs = performance.now();
   try {
-    const detected = resolveModel(requested.model ?? 'auto', recorded);
-    const operations = typeof requested.model === 'object' ? recorded : useModelNames(detected, recorded);
-    // An empty history does not show which model is meant.
-    const options = operations.length === 0 ? requested : resolveOptions(detected, requested);
-    const { everyAnswer } = options;
-    const audit = everyAnswer === undefined ? null : auditRecord(detected, operations, options);
-    const model = audit?.assumed.length ? resolveModel(detected.name, audit.operations) : detected;
-    const { wellFormed, malformed } = separateMalformed(model, audit?.operations ?? operations);
+    const { model, options, wellFormed, malformed, audit, counts } = prepareHistory(
+      OperationColumns.of(history),
+      requested,
+    );
     const work = (): Verdict =>
       'judge' in model
-        ? judgeWholeHistory(model, wellFormed, options)
-        : judgeObject(model, wellFormed, options, startedMs);
+        ? judgeWholeHistory(model, listOperations(wellFormed), options)
+        : judgeObject(model, OperationColumns.of(wellFormed), options, startedMs);
     // Only a script's timeout can end a loop in a user's model.
     const timeoutMs = Math.min(2 ** 31, Math.ceil(requested.timeMs ?? DEFAULT_TIME_MS) + OVERTIME_MS);
     const verdict: Verdict =
       typeof requested.model === 'object' ? runInNewContext('work()', { work }, { timeout: timeoutMs }) : work();
-    const judging = { ...toStoredJudging(options), ...(audit !== null && { everyAnswer: everyAnswer === true }) };
-    // Rewriting turns a failed compare-and-set into a successful read.
-    const statistics = {
-      ...verdict.statistics,
-      ...(audit !== null && audit.operations !== operations && countHistory(operations)),
+    const judging = {
+      ...toStoredJudging(options),
+      ...(audit !== null && { everyAnswer: options.everyAnswer === true }),
     };
+    const statistics = { ...verdict.statistics, ...counts };
     return { verdict: { ...verdict, statistics, judging }, wellFormed, malformed, audit };
   } catch (error) {
     if (error instanceof ModelError || error instanceof HistoryError) return error;
@@ -89,6 +88,41 @@ export function judgeWellFormed(
     if ((error as NodeJS.ErrnoException | null)?.code !== 'ERR_SCRIPT_EXECUTION_TIMEOUT') throw error;
     return new ModelError('the model was still running a minute after the time limit: look for an endless loop in it');
   }
+}
+
+interface PreparedHistory {
+  readonly model: HistoryModel | WholeModel;
+  readonly options: JudgeOptions;
+  /** With the model's names, the answers in the form that it reads, and malformed answers set aside. */
+  readonly wellFormed: History;
+  readonly malformed: MalformedAnswer | null;
+  readonly audit: RecordAudit | null;
+  /** Set if answers were rewritten, which turns a failed compare-and-set into a successful read. */
+  readonly counts: HistoryCounts | null;
+}
+
+/** Most histories of registers need no change, which their representatives show. They then stay in their columns. */
+function prepareHistory(columns: OperationColumns, requested: JudgeOptions): PreparedHistory {
+  const { representatives } = columns;
+  if (representatives.length < columns.length && typeof requested.model !== 'object') {
+    const prepared = prepareOperations(representatives, requested);
+    const { model, wellFormed, audit } = prepared;
+    if ('hasRegisters' in model && wellFormed === representatives && audit === null)
+      return { ...prepared, wellFormed: columns };
+  }
+  const prepared = prepareOperations(columns.objects, requested);
+  return prepared.wellFormed === columns.objects ? { ...prepared, wellFormed: columns } : prepared;
+}
+
+function prepareOperations(recorded: readonly Operation[], requested: JudgeOptions): PreparedHistory {
+  const detected = resolveModel(requested.model ?? 'auto', recorded);
+  const operations = typeof requested.model === 'object' ? recorded : useModelNames(detected, recorded);
+  // An empty history does not show which model is meant.
+  const options = operations.length === 0 ? requested : resolveOptions(detected, requested);
+  const audit = options.everyAnswer === undefined ? null : auditRecord(detected, operations, options);
+  const model = audit?.assumed.length ? resolveModel(detected.name, audit.operations) : detected;
+  const counts = audit !== null && audit.operations !== operations ? countHistory(operations) : null;
+  return { model, options, audit, counts, ...separateMalformed(model, audit?.operations ?? operations) };
 }
 
 /**
@@ -143,27 +177,22 @@ function judgeWholeHistory(model: WholeModel, operations: readonly Operation[], 
  */
 function judgeObject(
   model: HistoryModel,
-  operations: readonly Operation[],
+  history: OperationColumns,
   options: JudgeOptions,
   startedMs: number,
 ): Verdict {
-  const { expect = [], nilReads } = options;
+  const { expect = [] } = options;
   if (expect.length > 0 && expect.every(isWeakConsistency))
-    return judgeWeakConsistency(model, operations, expect, options, startedMs);
-  if (needsKeyCheck(model, operations)) {
-    const byKey = judgeEachKey(operations, createJudgeAs(options, startedMs));
+    return judgeWeakConsistency(model, history.objects, expect, options, startedMs);
+  if (needsKeyCheck(model, history.functions.names)) {
+    const byKey = judgeEachKey(history.objects, createJudgeAs(options, startedMs));
     if (byKey.outcome === 'violation') return { ...byKey, model: model.name };
   }
-  const verdict = judgeLinearizable(model, operations, options, startedMs);
-  if (model.reviseVerdict !== undefined) return model.reviseVerdict(verdict, operations, options);
+  const verdict = judgeLinearizable(model, history, options, startedMs);
+  if (model.reviseVerdict !== undefined) return model.reviseVerdict(verdict, history.objects, options);
   if (options.everyAnomaly) return verdict;
   // Only the register and key-value models can check session guarantees.
   if (verdict.outcome !== 'violation' || !model.acceptedOptions?.includes('sessions')) return verdict;
-  const survivingConsistency = findSurvivingConsistency(
-    model,
-    nilReads === 'any' ? operations.filter(isNotNilRead) : operations,
-    options,
-    startedMs,
-  );
+  const survivingConsistency = findSurvivingConsistency(model, history, options, startedMs);
   return survivingConsistency === null ? verdict : { ...verdict, promises: survivingConsistency };
 }

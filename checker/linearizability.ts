@@ -4,10 +4,11 @@
  * rejects its core. Anything else is `unknown`, or `broken` if the methods contradict each other.
  */
 
+import { type History, listOperations, OperationColumns } from '../history/columns.ts';
 import type { Operation } from '../history/operation.ts';
 import { isRead } from '../history/operation-names.ts';
 import { buildVerdictReasons, reasonsOf } from '../history/reasons/reason.ts';
-import { dropEasyParts, LONG_HISTORY_OPERATIONS } from './easy-keys.ts';
+import { dropEasyKeys, dropEasyParts, LONG_HISTORY_OPERATIONS } from './easy-keys.ts';
 import { DEFAULT_TIME_MS, type JudgeOptions } from './judge-options.ts';
 import { KeyVerdicts, whyCertificateInvalid } from './key-verdicts.ts';
 import { findUnwrittenValue } from './models/first-value.ts';
@@ -25,7 +26,7 @@ import { checkPartitions } from './porcupine-ts/src/check.ts';
 import type { Value } from './porcupine-ts/src/model.ts';
 import { withRejectionCheck } from './porcupine-ts/src/model-checks/rejects-nothing.ts';
 import { type CheckOperation, validateOperations } from './porcupine-ts/src/operation.ts';
-import type { CheckOptions, CheckResult, PartitionResult } from './porcupine-ts/src/outcome.ts';
+import type { CheckOptions, PartitionResult } from './porcupine-ts/src/outcome.ts';
 import { buildTimeline } from './porcupine-ts/src/timeline.ts';
 import { validateForModel } from './porcupine-ts/src/validate-operation.ts';
 import { verify } from './porcupine-ts/src/verify.ts';
@@ -38,21 +39,23 @@ const REASONS_MAX = 20;
 /** @param startedMs when the time limit began to run, by `performance.now()` */
 export function judgeLinearizable(
   model: HistoryModel,
-  operations: readonly Operation[],
+  history: History,
   options: JudgeOptions,
   startedMs: number,
 ): Verdict {
-  const counts = countHistory(operations);
-  const { initial, initialWrites } = resolveInitial(model, operations, options.initial ?? options.initialOfFormat);
-  const judgeFrom = (subhistory: readonly Operation[], initialValue: Value): Verdict =>
-    initialWrites.length === 0
-      ? searchAndCertify(subhistory, counts, model, options, initialValue, startedMs)
-      : removeInitialWrites(
-          searchAndCertify([...initialWrites, ...subhistory], counts, model, options, initialValue, startedMs),
-          initialWrites,
-        );
-  const judgeAll = (): Verdict => judgeWithNilReadPolicy(model, operations, options, initial, judgeFrom);
+  const columns = OperationColumns.of(history);
+  const counts = countHistory(columns);
+  const { initial, initialWrites } = resolveInitial(model, columns, options.initial ?? options.initialOfFormat);
+  const judgeFrom = (subhistory: History, initialValue: Value): Verdict => {
+    const whole = OperationColumns.of(
+      initialWrites.length === 0 ? subhistory : [...initialWrites, ...listOperations(subhistory)],
+    );
+    const verdict = searchAndCertify(whole, counts, model, options, initialValue, startedMs);
+    return initialWrites.length === 0 ? verdict : removeInitialWrites(verdict, initialWrites);
+  };
+  const judgeAll = (): Verdict => judgeWithNilReadPolicy(model, columns, options, initial, judgeFrom);
   if (typeof options.model !== 'object') return judgeAll();
+  const operations = columns.objects;
   const verdict = withRejectionCheck(
     model.createStateMachine(initial),
     () => translateOperations(operations, model),
@@ -68,19 +71,20 @@ export function judgeLinearizable(
  * Applies the option `nilReads`, which decides whether reads of nil are dropped and whether the register is taken to
  * start at 0. Calls `judgeFrom` with the resulting operations and initial value.
  */
-export function judgeWithNilReadPolicy(
+export function judgeWithNilReadPolicy<Given extends History>(
   model: HistoryModel,
-  operations: readonly Operation[],
+  history: Given,
   { nilReads = 'value' }: JudgeOptions,
   initial: Value,
-  judgeFrom: (subhistory: readonly Operation[], initialValue: Value) => Verdict,
+  judgeFrom: (subhistory: Given | readonly Operation[], initialValue: Value) => Verdict,
 ): Verdict {
   if (nilReads === 'any')
-    return withReason(judgeFrom(operations.filter(isNotNilRead), initial), NIL_READS_IGNORED_NOTE);
+    return withReason(judgeFrom(listOperations(history).filter(isNotNilRead), initial), NIL_READS_IGNORED_NOTE);
   // "any if 0 at first" is for Knossos files, which do not state the register's initial value.
-  const startsAtZero = nilReads !== 'value' && supportsFunction(model, 'write') && findUnwrittenValue(operations) === 0;
-  if (!startsAtZero) return judgeFrom(operations, initial);
-  return withReason(judgeFrom(operations.filter(isNotNilRead), 0), ASSUMED_ZERO_NOTE);
+  const startsAtZero =
+    nilReads !== 'value' && supportsFunction(model, 'write') && findUnwrittenValue(listOperations(history)) === 0;
+  if (!startsAtZero) return judgeFrom(history, initial);
+  return withReason(judgeFrom(listOperations(history).filter(isNotNilRead), 0), ASSUMED_ZERO_NOTE);
 }
 
 export const NIL_READS_IGNORED_NOTE = 'reads of nil were ignored';
@@ -98,7 +102,7 @@ export function isNotNilRead({ f, outcome, result }: Operation): boolean {
 }
 
 function searchAndCertify(
-  all: readonly Operation[],
+  history: OperationColumns,
   counts: HistoryCounts,
   historyModel: HistoryModel,
   options: JudgeOptions,
@@ -107,14 +111,18 @@ function searchAndCertify(
 ): Verdict {
   const model = historyModel.createStateMachine(initial);
   const effort = { concurrencyMax: 0, steps: 0 };
-  const addEffort = ({ statistics: { concurrencyMax, steps } }: CheckResult): void => {
+  const addEffort = ({ concurrencyMax, steps }: typeof effort): void => {
     effort.concurrencyMax = Math.max(effort.concurrencyMax, concurrencyMax);
     effort.steps += steps;
   };
-  const passesInCallOrder = (part: readonly Operation[]): boolean => {
+  const translateAndValidate = (part: readonly Operation[]) => {
     const calls = translateOperations(part, historyModel);
     validateOperations(calls);
     validateForModel(model, calls);
+    return calls;
+  };
+  const passesInCallOrder = (part: readonly Operation[]): boolean => {
+    const calls = translateAndValidate(part);
     if (calls.length > effort.concurrencyMax)
       effort.concurrencyMax = Math.max(effort.concurrencyMax, buildTimeline(calls).concurrencyMax);
     effort.steps += calls.length;
@@ -124,11 +132,21 @@ function searchAndCertify(
   const passesWithin = (stepsMax: number, batch: readonly Operation[]): boolean => {
     const { onProgress: _, ...limits } = buildCheckOptions(options, startedMs);
     const { result, parts } = checkPartitions(model, translateOperations(batch, historyModel), { ...limits, stepsMax });
-    addEffort(result);
+    addEffort(result.statistics);
     const hasValidCertificate = (part: PartitionResult, at: number): boolean =>
       whyCertificateInvalid(model, parts[at]?.operations ?? [], part) === null;
     return result.outcome === 'pass' && result.partitions.every(hasValidCertificate);
   };
+  const deadlineMs = startedMs + (options.timeMs ?? DEFAULT_TIME_MS);
+  const all =
+    historyModel.hasRegisters && options.stepsMax === undefined
+      ? dropEasyKeys(history, initial, {
+          validate: translateAndValidate,
+          isLinearization: (part, order) => verify(model, translateOperations(part, historyModel), order) === null,
+          isInterrupted: () => options.signal?.aborted === true || performance.now() > deadlineMs,
+          addEffort,
+        })
+      : history.objects;
   const isLong = all.length > LONG_HISTORY_OPERATIONS && options.stepsMax === undefined;
   const operations = isLong ? dropEasyParts(all, historyModel, counts.keys, { passesInCallOrder, passesWithin }) : all;
   const calls = translateOperations(operations, historyModel);
@@ -139,7 +157,7 @@ function searchAndCertify(
     buildCheckOptions(options, startedMs),
     verdicts.confirmRejection,
   );
-  addEffort(result);
+  addEffort(result.statistics);
   const { anomalies, keys, checkerBugs, undecided } = verdicts.conclude(result.partitions, parts);
   const outcome =
     anomalies.length > 0 ? 'violation' : checkerBugs.length > 0 ? 'broken' : undecided.length > 0 ? 'unknown' : 'pass';

@@ -5,6 +5,7 @@
  * is still a violation.
  */
 
+import type { History } from '../history/columns.ts';
 import type { Operation } from '../history/operation.ts';
 import { because, buildVerdictReasons, type Reason, reasonsOf } from '../history/reasons/reason.ts';
 import { createOperationError, ModelError, type NamedModel, shortJson } from './models/history-model.ts';
@@ -65,7 +66,7 @@ export const wasMalformed = (operation: Operation): boolean => 'wasMalformed' in
 export function accountForMalformed(
   verdict: Verdict,
   malformed: MalformedAnswer | null,
-  recorded: readonly Operation[],
+  recorded: History,
 ): Verdict | MalformedAnswer {
   if (malformed === null) return verdict;
   if (verdict.outcome !== 'violation') return malformed;

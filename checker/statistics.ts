@@ -1,56 +1,38 @@
 /** Statistics of a history, for the verdict and for deciding whether the history is vacuous. */
 
-import type { Operation } from '../history/operation.ts';
+import { FAIL, type History, OK, OperationColumns } from '../history/columns.ts';
 import type { CheckStatistics } from './verdict.ts';
 
 export type HistoryCounts = Omit<CheckStatistics, 'concurrencyMax' | 'steps' | 'ms'>;
 
-export function countHistory(operations: readonly Operation[]): HistoryCounts {
+export function countHistory(history: History): HistoryCounts {
+  const { length, outcome, invokedAt, completedAt, byKey } = OperationColumns.of(history);
+  const starts = new Float64Array(length);
   let ok = 0;
   let fail = 0;
-  const byKey = new Map<string | null, Operation[]>();
-  let lastKey: string | null | undefined;
-  let completed: Operation[] = [];
-  for (let index = 0; index < operations.length; index++) {
-    const operation = operations[index] as Operation;
-    const { key, outcome, completedAt } = operation;
-    if (key !== lastKey) {
-      completed = byKey.get(key) ?? [];
-      if (completed.length === 0) byKey.set(key, completed);
-      lastKey = key;
-    }
-    if (outcome === 'fail') fail++;
-    if (outcome !== 'ok') continue;
-    ok++;
-    if (completedAt !== null) completed.push(operation);
-  }
   let overlappingPairs = 0;
-  for (const keyOperations of byKey.values()) overlappingPairs += countOverlappingPairs(keyOperations);
-  return {
-    operations: operations.length,
-    ok,
-    fail,
-    info: operations.length - ok - fail,
-    keys: byKey.size,
-    overlappingPairs,
-  };
+  for (const positions of byKey) {
+    // From the last operation to the first, so that `starts` holds the later invocations in descending order.
+    let later = 0;
+    for (let at = positions.length - 1; at >= 0; at--) {
+      const position = positions[at] as number;
+      if (outcome[position] === FAIL) fail++;
+      if (outcome[position] !== OK) continue;
+      ok++;
+      if (Number.isNaN(completedAt[position])) continue;
+      overlappingPairs += countStartsUntil(completedAt[position] as number, starts, later);
+      starts[later++] = invokedAt[position] as number;
+    }
+  }
+  return { operations: length, ok, fail, info: length - ok - fail, keys: byKey.length, overlappingPairs };
 }
 
-/** Each operation overlaps the later ones that were invoked before it completed. An exponential search counts them. */
-function countOverlappingPairs(operations: Operation[]): number {
-  const invokedAt = (index: number): number => (operations[index] as Operation).invokedAt;
-  let pairs = 0;
-  for (let index = 0; index < operations.length; index++) {
-    // Operations are nearly always in order already.
-    if (index > 0 && invokedAt(index) < invokedAt(index - 1))
-      return countOverlappingPairs(operations.sort((a, b) => a.invokedAt - b.invokedAt));
-    const end = (operations[index] as Operation).completedAt as number;
-    let last = index;
-    let step = 8;
-    for (; last + step < operations.length && invokedAt(last + step) <= end; step *= 2) last += step;
-    for (step >>= 1; step > 0; step >>= 1)
-      if (last + step < operations.length && invokedAt(last + step) <= end) last += step;
-    pairs += last - index;
-  }
-  return pairs;
+/** An exponential search from the end of the first `length` starts, which descend. */
+function countStartsUntil(end: number, starts: Float64Array, length: number): number {
+  let count = 0;
+  let step = 1;
+  for (; count + step <= length && (starts[length - count - step] as number) <= end; step *= 2) count += step;
+  for (step >>= 1; step > 0; step >>= 1)
+    if (count + step <= length && (starts[length - count - step] as number) <= end) count += step;
+  return count;
 }

@@ -37,7 +37,7 @@ export async function parseListedOperations(
   const hasNumericTimes = list.every(({ invokedAt, completedAt }) =>
     [invokedAt, completedAt ?? 0].every(Number.isFinite),
   );
-  return parsed.operations.map((operation) => {
+  return parsed.operations.objects.map((operation) => {
     // The reader normalises function names and time units. A list keeps its own.
     const listed = list[Number(parsed.lineOf(operation.index)) - 1] as ListedOperation;
     const { f, invokedAt, completedAt = null, result = null } = listed;

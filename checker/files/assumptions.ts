@@ -3,6 +3,7 @@
  * were found, and does not claim that the history would then pass.
  */
 
+import type { OperationColumns } from '../../history/columns.ts';
 import { listReads, listWrites } from '../../history/declarations/keys-and-values.ts';
 import type { Operation } from '../../history/operation.ts';
 import { sameJson } from '../../history/same-json.ts';
@@ -19,7 +20,7 @@ const WITHOUT_WRITER: readonly AnomalyShape[] = [
   'unexplained-event',
 ];
 
-export function listAssumptions(operations: readonly Operation[], verdict: Verdict, requested: JudgeOptions): string[] {
+export function listAssumptions(history: OperationColumns, verdict: Verdict, requested: JudgeOptions): string[] {
   const model = findBuiltInModel(verdict.model);
   if (model === undefined) return [];
   const isOpen = (option: 'initial' | 'nilReads' | 'negativeBalances'): boolean =>
@@ -28,10 +29,10 @@ export function listAssumptions(operations: readonly Operation[], verdict: Verdi
   const culprits = new Set(
     verdict.anomalies.flatMap(({ shape, culprit }) => (WITHOUT_WRITER.includes(shape) ? culprit : [])),
   );
-  const reads = culprits.size === 0 ? [] : operations.filter(({ index }) => culprits.has(index));
+  const reads = history.selectIndexes(culprits);
   const flag = model.traits.holds === 'value' ? formatInitialFlag(reads) : '--initial';
   return [
-    describeChangedType(reads, operations) ??
+    describeChangedType(reads, history) ??
       (culprits.size > 0 && isOpen('initial') && `the store is taken to start empty; if it did not, pass ${flag}`),
     has('nil-after-write') &&
       isOpen('nilReads') &&
@@ -49,11 +50,14 @@ function formatInitialFlag(reads: readonly Operation[]): string {
 }
 
 /** A client may write 41 and read "41". */
-function describeChangedType(reads: readonly Operation[], operations: readonly Operation[]): string | null {
+function describeChangedType(reads: readonly Operation[], history: OperationColumns): string | null {
   const [, found] = reads.flatMap(listReads)[0] ?? [];
   if (typeof found !== 'number' && !(typeof found === 'string' && found === String(Number(found)))) return null;
   const twin = typeof found === 'number' ? String(found) : Number(found);
-  if (!operations.some((operation) => listWrites(operation).some(([, value]) => value === twin))) return null;
+  const writes = (operations: readonly Operation[], matches: (value: unknown) => boolean): boolean =>
+    operations.some((operation) => listWrites(operation).some(([, value]) => matches(value)));
+  const hasType = writes(history.representatives, (value) => typeof value === typeof twin);
+  if (!hasType || !writes(history.objects, (value) => value === twin)) return null;
   const [written, read] = typeof found === 'number' ? ['text', 'number'] : ['number', 'text'];
   return `${found} was written as a ${written} and read as a ${read}; if they are the same, convert one with --map`;
 }

@@ -32,7 +32,9 @@ export async function checkRun(
     // Only a history that Ordeal exported has `judging`, the options with which to judge it.
     const description = (requested.model ?? 'auto') === 'auto' && !run.judging ? findTestDescription(path) : null;
     const interpreted = interpretHistory(run, { ...requested, ...description }, name);
-    const history = run.functions.has('poll') ? await recoverPollResults(path, interpreted) : interpreted;
+    const history = run.functions.has('poll')
+      ? await recoverPollResults(path, { ...interpreted, operations: interpreted.operations.objects })
+      : interpreted;
     if (description === null) return await checkHistory(name, history, requested, startedMs);
     const { options, note } = applyDescription(description, requested);
     const checked = await checkHistory(name, { ...history, notes: [note, ...history.notes] }, options, startedMs);

@@ -3,6 +3,7 @@
  * adds them to the verdict's reasons.
  */
 
+import { type History, listOperations } from '../../history/columns.ts';
 import type { ReadHistory } from '../../history/formats/file-history.ts';
 import { formatNames } from '../../history/lists.ts';
 import type { FileTraits } from '../../history/notation.ts';
@@ -27,7 +28,7 @@ export function listUnjudgedParts({ unjudgedFields, splitTransactions }: FileTra
   ].flatMap((what) => (what ? because('partly-judged', { what }) : []));
 }
 
-export function listPassCaveats(history: ReadHistory, { model }: Verdict, options: JudgeOptions): string[] {
+export function listPassCaveats(history: ReadHistory<History>, { model }: Verdict, options: JudgeOptions): string[] {
   const { holds: dataType, finalReads } = modelTraits(model);
   // Without a hold time, only a lease's fencing tokens were checked.
   if (findBuiltInModel(model)?.acceptedOptions?.includes('holdMs') && options.holdMs === undefined)
@@ -36,18 +37,17 @@ export function listPassCaveats(history: ReadHistory, { model }: Verdict, option
     return ['all reads agree on the total; to find money that was lost before the first read, pass --total'];
   // An eventually consistent model checks only final reads. If the file names its clients, list those without one.
   if (finalReads === 'converging' && !history.notation?.anonymous) {
-    const names = findClientsWithoutFinalRead(history.operations).map(
+    const names = findClientsWithoutFinalRead(listOperations(history.operations)).map(
       (client) => `client ${history.notation?.clients?.[client] ?? client}`,
     );
     return names.length === 0 ? [] : [`there is no final read of ${formatNames(names, CLIENTS_SHOWN_MAX)}`];
   }
   // A model with repeated final reads has looked for lost elements.
   if (!history.notation?.traits?.drained || finalReads === 'repeated') return [];
+  const operations = listOperations(history.operations);
   const identify = (key: string | null, element: Json): string => JSON.stringify([key, element]);
-  const taken = new Set(
-    history.operations.flatMap(({ f, key, result }) => (putsValue(f) ? [] : identify(key, result))),
-  );
-  const left = history.operations.find(
+  const taken = new Set(operations.flatMap(({ f, key, result }) => (putsValue(f) ? [] : identify(key, result))));
+  const left = operations.find(
     ({ f, key, value, outcome }) => putsValue(f) && outcome === 'ok' && !taken.has(identify(key, value)),
   );
   return left === undefined

@@ -107,6 +107,12 @@ export interface HistoryModel extends NamedModel {
   /** Whether partitions are named by `keyTag(key)`. Otherwise the model chooses their names. */
   readonly byKey: boolean;
   /**
+   * Set if each key is a register or a text, and only a transaction can connect keys. Such a model is judged from the
+   * columns of a history (column-search.ts). It may get only `OperationColumns.representatives` in the methods that take all
+   * operations, and gets the rest if one of them then has something to change or to report.
+   */
+  readonly hasRegisters?: true;
+  /**
    * Whether each of these operations concerns only the element in its `value`, so that a long history can be checked
    * one element at a time: see easy-keys.ts.
    */

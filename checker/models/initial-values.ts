@@ -4,6 +4,7 @@
  * synthetic write that precedes all other operations.
  */
 
+import { type History, listOperations } from '../../history/columns.ts';
 import { KnownKeys } from '../../history/declarations/key-reads.ts';
 import { rangeOf } from '../../history/declarations/keys-and-values.ts';
 import { isPlainWrite, isSetWrite, storesValue } from '../../history/declarations/questions.ts';
@@ -27,11 +28,12 @@ type InitialValues = ReadonlyMap<string | null, readonly Json[]>;
  */
 export function resolveInitial(
   model: HistoryModel,
-  operations: readonly Operation[],
+  history: History,
   given: Json | undefined,
 ): { readonly initial: Value; readonly initialWrites: readonly Operation[] } {
   if (given === undefined || given === null) return { initial: model.initial, initialWrites: [] };
-  if (!isCollection(model.traits) && !namesKeys(given, operations)) return { initial: given, initialWrites: [] };
+  if (!isCollection(model.traits) && !namesKeys(given, history)) return { initial: given, initialWrites: [] };
+  const operations = listOperations(history);
   const keys = keysOf(operations);
   const values = [...listInitialValues(model, operations, given)].filter(
     ([key]) => isCollection(model.traits) || keys.has(key),
@@ -40,8 +42,9 @@ export function resolveInitial(
 }
 
 /** An object that names none of the history's keys is itself the value, unless a range may hold its keys. */
-function namesKeys(given: Json, operations: readonly Operation[]): boolean {
+function namesKeys(given: Json, history: History): boolean {
   if (!isRecord(given)) return false;
+  const operations = listOperations(history);
   const keys = keysOf(operations);
   return Object.keys(given).some((key) => keys.has(key)) || operations.some(hasRange);
 }

@@ -85,6 +85,7 @@ const registerModel: HistoryModel = {
   acceptedOptions: ['initial', 'nilReads', 'sessions'],
   initial: null,
   byKey: true,
+  hasRegisters: true,
   createStateMachine: (initial) => partitionByKey(register({ initial })),
   translate(operation) {
     const { f, key, result, outcome } = operation;
@@ -141,6 +142,7 @@ const kvModel: HistoryModel = {
   acceptedOptions: ['initial', 'nilReads', 'sessions'],
   initial: null,
   byKey: false,
+  hasRegisters: true,
   createStateMachine: (initial) => partitionByKey(kv({ initial }), storeNameOf),
   validateHistory(operations) {
     requireNotListAppend(operations);

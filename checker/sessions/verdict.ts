@@ -4,18 +4,19 @@
  * linearizability, to report which of them still hold.
  */
 
+import type { OperationColumns } from '../../history/columns.ts';
 import type { Operation } from '../../history/operation.ts';
 import { because, buildVerdictReasons, reasonsOf } from '../../history/reasons/reason.ts';
 import { WEAK_CONSISTENCY_MODELS, type WeakConsistency } from '../expectations.ts';
 import { DEFAULT_TIME_MS, type JudgeOptions } from '../judge-options.ts';
-import { judgeLinearizable, judgeWithNilReadPolicy, translateOperations } from '../linearizability.ts';
+import { isNotNilRead, judgeLinearizable, judgeWithNilReadPolicy, translateOperations } from '../linearizability.ts';
 import type { HistoryModel } from '../models/history-model.ts';
 import { resolveInitial } from '../models/initial-values.ts';
 import { buildVerdictFromFindings } from '../models/whole/whole-model.ts';
 import { Limits } from '../porcupine-ts/src/limits.ts';
 import type { Value } from '../porcupine-ts/src/model.ts';
 import type { ConsistencyVerdict, Verdict } from '../verdict.ts';
-import type { InitialValueLookup } from './versions.ts';
+import { buildVersions, type InitialValueLookup, isRegisterOperation } from './versions.ts';
 import { WeakConsistencyChecker } from './weak-consistency.ts';
 
 /** In a longer history, only the expected consistency models get a search. */
@@ -89,18 +90,18 @@ export function judgeWeakConsistency(
  */
 export function findSurvivingConsistency(
   model: HistoryModel,
-  operations: readonly Operation[],
+  history: OperationColumns,
   options: JudgeOptions,
   startedMs: number,
 ): ConsistencyVerdict | null {
-  const { initial, initialWrites } = resolveInitial(model, operations, options.initial ?? options.initialOfFormat);
-  const limits = createLimits(options, startedMs);
-  const checker = new WeakConsistencyChecker(
-    operations,
-    createInitialLookup(initial, initialWrites),
-    ['linearizable'],
-    limits,
-  );
+  const { initial, initialWrites } = resolveInitial(model, history, options.initial ?? options.initialOfFormat);
+  const initialOf = createInitialLookup(initial, initialWrites);
+  // Where values repeat, the first key usually shows it.
+  const firstKey = history.select(history.byKey[0] ?? []);
+  if (!history.representatives.every((operation) => isRegisterOperation(operation, initialOf))) return null;
+  if (buildVersions(firstKey, initialOf(firstKey[0]?.key ?? null)) === null) return null;
+  const operations = options.nilReads === 'any' ? history.objects.filter(isNotNilRead) : history.objects;
+  const checker = new WeakConsistencyChecker(operations, initialOf, ['linearizable'], createLimits(options, startedMs));
   if (!checker.hasUniqueValues) return null;
   // With unique values, only keys that were deleted are still undecided.
   if (operations.length <= EXTRA_SEARCH_OPERATIONS_MAX) checker.searchBriefly(WEAK_CONSISTENCY_MODELS);

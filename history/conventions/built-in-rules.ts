@@ -3,6 +3,7 @@
  * reply objects and the conventions of workloads. A user's model gets none of that.
  */
 
+import { OperationColumns } from '../columns.ts';
 import type { RawHistory } from '../formats/file-history.ts';
 import type { ValueRules } from '../formats/value-rules.ts';
 import { CallRewriter } from './call-rewriter.ts';
@@ -32,7 +33,8 @@ export const createBuiltInRules = (model: string): RunRules => ({
     const mayBeKv = (model === 'auto' || model === 'kv') && expect.every((level) => level === 'linearizable');
     const resolved = resolveDataFields(run, mayBeKv);
     const history = { ...resolved, notes: [...notes, ...resolved.notes] };
-    if (isKafka(history)) return { ...history, ...convertKafkaToLog(history) };
-    return run.functions.has('drain') ? { ...history, ...expandDrains(history) } : history;
+    const convert = isKafka(history) ? convertKafkaToLog : run.functions.has('drain') ? expandDrains : null;
+    const converted = convert?.({ ...history, operations: history.operations.objects });
+    return converted ? { ...history, ...converted, operations: OperationColumns.of(converted.operations) } : history;
   },
 });

@@ -27,8 +27,8 @@ export const isBoundName = (name: string): boolean => BOUND_NAME.test(splitIntoW
 
 /** Changes the operations in place, and marks the field of the limit as adopted. Throws HistoryError. */
 export function adoptRangeFields(fields: readonly UnreadField[], builder: HistoryBuilder): void {
-  const { operations } = builder;
   if (fields.length === 0 || [...builder.functions.values()].every((f) => !hasRange({ f, value: [null] }))) return;
+  const operations = builder.history.objects;
   const calls = findPositions(operations, hasRange);
   for (const field of fields) {
     const valueAt = (at: number): Json => field.atInvocation[at] ?? field.atCompletion[at] ?? null;

@@ -3,6 +3,7 @@
  * built-in models ask for history/conventions/.
  */
 
+import type { OperationColumns } from '../columns.ts';
 import { createBuiltInRules, type RunRules } from '../conventions/built-in-rules.ts';
 import { isEventDialect } from '../formats/dialect/dialect.ts';
 import { listUnjudgedFields, type RawHistory, type ReadHistory } from '../formats/file-history.ts';
@@ -30,7 +31,7 @@ export function interpretHistory(
   raw: RawHistory,
   options: { readonly format?: string; readonly model?: unknown; readonly expect?: readonly string[] },
   name?: string,
-): ReadHistory {
+): ReadHistory<OperationColumns> {
   const { format: requestedFormat = 'auto', model, expect = [] } = options;
   const { reading: dialect } = raw;
   try {
@@ -43,7 +44,7 @@ export function interpretHistory(
     if (requestedFormat !== 'auto' && requestedFormat !== format)
       notes.unshift(`--format ${requestedFormat} does not fit the file, which was read as ${format}`);
     const initialUnknown = FORMATS.find((candidate) => candidate.name === format)?.initialUnknown ?? false;
-    return { ...history, notes, format, initialUnknown };
+    return { ...history, operations: history.operations.refreshed(), notes, format, initialUnknown };
   } catch (error) {
     throw error instanceof HistoryError ? error.in(name) : error;
   }

@@ -4,6 +4,7 @@
  * clients, because a client does one thing at a time.
  */
 
+import { OperationColumns } from '../columns.ts';
 import { checkProcessesAreSequential } from '../formats/builder/sequential-processes.ts';
 import { formatNames } from '../lists.ts';
 import type { Notation } from '../notation.ts';
@@ -40,7 +41,7 @@ export function joinClients(files: readonly FileOfRun[]): { names: string[]; not
     const all = parts.flatMap(({ operations }) => operations);
     assignNextNumber(name, all);
     // If the merged client's operations overlap, undo the merge and number each part separately.
-    if (parts.length > 1 && checkProcessesAreSequential(all).overlap !== null) {
+    if (parts.length > 1 && checkProcessesAreSequential(OperationColumns.of(all)).overlap !== null) {
       names.pop();
       keptApart.push(name);
       for (const { fullName, operations } of parts) assignNextNumber(fullName, operations);

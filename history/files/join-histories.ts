@@ -7,6 +7,7 @@
  * that `ordeal export` wrote into it). These are merged too.
  */
 
+import { OperationColumns } from '../columns.ts';
 import { hasKeys } from '../formats/dialect/shapes.ts';
 import { joinUnread } from '../formats/doubts/unread-fields.ts';
 import { Echoes } from '../formats/echoes.ts';
@@ -43,7 +44,7 @@ export function joinHistories(all: readonly [NamedHistory, ...NamedHistory[]]): 
     if (sources.size + file.operations.length > READ_LIMITS.operationsMax / 2)
       throw new HistoryError(`the files have more than ${READ_LIMITS.operationsMax / 2} operations together`);
     const convertTime = createTimeConverter(file, clock ?? UNITLESS_CLOCK);
-    const operations = file.operations.map((operation) => {
+    const operations = file.operations.objects.map((operation) => {
       const { invokedAt, completedAt, index } = operation;
       const copy = {
         ...operation,
@@ -77,7 +78,7 @@ export function joinHistories(all: readonly [NamedHistory, ...NamedHistory[]]): 
   };
   const sourceOf = (index: number) => sources.get(operations[index] as MutableOperation);
   return {
-    operations,
+    operations: OperationColumns.of(operations),
     format: (files[0] ?? all[0]).format,
     functions: new Map(all.flatMap(({ functions }) => [...functions])),
     ...(files[0]?.reading && { reading: files[0].reading }),
@@ -111,7 +112,9 @@ export function joinHistories(all: readonly [NamedHistory, ...NamedHistory[]]): 
  */
 function requireConsistentKeys(files: readonly NamedHistory[]): void {
   const keyed = files.find(({ reading }) => reading && hasKeys(reading.shape));
-  const plain = files.find(({ operations }) => operations.some(({ key, outcome }) => key === null && outcome === 'ok'));
+  const plain = files.find(({ operations }) =>
+    operations.objects.some(({ key, outcome }) => key === null && outcome === 'ok'),
+  );
   if (keyed && plain)
     throw new HistoryError(`the values of ${keyed.path} seem to hold keys, and those of ${plain.path} do not`)
       .advising('; if all do, pass --tuples')
@@ -123,7 +126,7 @@ function restoreBlankAnswers(files: readonly NamedHistory[]): void {
   for (const blank of new Set(files.flatMap(({ clearedBlanks }) => [...(clearedBlanks?.keys() ?? [])]))) {
     const isValue = ({ outcome, result }: Operation): boolean =>
       outcome === 'ok' && typeof result === typeof blank && result !== blank;
-    const answering = collectFunctionNames(files.flatMap(({ operations }) => operations.filter(isValue)));
+    const answering = collectFunctionNames(files.flatMap(({ operations }) => operations.objects.filter(isValue)));
     const calls = files.flatMap(({ clearedBlanks }) => clearedBlanks?.get(blank) ?? []);
     for (const call of calls) if (answering.has(call.f)) call.result ??= blank;
   }

@@ -26,11 +26,9 @@ export const PARSE_SUMMARY_BY_ERROR = new WeakMap<object, ParseSummary>();
  * with the file name, if there is one.
  */
 export async function readHistory(source: string | Readable, options: ReadHistoryOptions = {}): Promise<ReadHistory> {
-  return interpretHistory(
-    await readRawHistory(source, options),
-    options,
-    typeof source === 'string' ? source : undefined,
-  );
+  const name = typeof source === 'string' ? source : undefined;
+  const history = interpretHistory(await readRawHistory(source, options), options, name);
+  return { ...history, operations: history.operations.objects };
 }
 
 /** The first half of `readHistory`, for a file that may hold only a part of its run. */

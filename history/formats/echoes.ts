@@ -9,15 +9,20 @@ import { sameJson } from '../same-json.ts';
 
 export class Echoes {
   readonly #answering = new Set<string>();
-  /** By function, the calls whose completions count as echoes so far. They have no result. */
-  readonly #calls = new Map<string, MutableOperation[]>();
+  /** By function, the positions of the calls whose completions count as echoes so far. They have no result. */
+  readonly #calls = new Map<string, number[]>();
+  readonly #operationAt: (position: number) => MutableOperation;
+
+  constructor(operationAt: (position: number) => MutableOperation) {
+    this.#operationAt = operationAt;
+  }
 
   /** Takes the value of a successful call's completion. Returns false if it counts as an echo so far. */
-  observe(operation: MutableOperation, value: Json): boolean {
+  observe(operation: MutableOperation, value: Json, position = operation.index): boolean {
     const { f } = operation;
     if (this.#answering.has(f)) return true;
     if (sameJson(value, operation.value)) {
-      if (value !== null) this.#calls.getOrInsert(f, []).push(operation);
+      if (value !== null) (this.#calls.get(f) ?? this.#calls.getOrInsert(f, [])).push(position);
       return false;
     }
     this.takeAsAnswers(f);
@@ -26,15 +31,16 @@ export class Echoes {
 
   hasAnswers = (f: string): boolean => this.#answering.has(f);
 
-  /** By function, the calls whose completions count as echoes. */
-  get calls(): ReadonlyMap<string, readonly MutableOperation[]> {
+  /** By function, the positions of the calls whose completions count as echoes. */
+  get calls(): ReadonlyMap<string, readonly number[]> {
     return this.#calls;
   }
 
   /** Gives the function's earlier calls their answers. */
   takeAsAnswers(f: string): void {
     this.#answering.add(f);
-    for (const call of this.#calls.get(f) ?? []) if (call.outcome === 'ok') call.result ??= call.value;
+    for (const call of (this.#calls.get(f) ?? []).map(this.#operationAt))
+      if (call.outcome === 'ok') call.result ??= call.value;
     this.#calls.delete(f);
   }
 
@@ -45,10 +51,11 @@ export class Echoes {
 
   /** Decides for a whole run. `copyOf` finds an operation of one file in the joined history. */
   static join(files: readonly Echoes[], copyOf: (operation: MutableOperation) => MutableOperation): Echoes {
-    const joined = new Echoes();
+    const copies: MutableOperation[] = [];
+    const joined = new Echoes((position) => copies[position] as MutableOperation);
     for (const file of files)
       for (const [f, calls] of file.#calls)
-        for (const call of calls) joined.#calls.getOrInsert(f, []).push(copyOf(call));
+        for (const at of calls) joined.#calls.getOrInsert(f, []).push(copies.push(copyOf(file.#operationAt(at))) - 1);
     for (const file of files) for (const f of file.#answering) joined.takeAsAnswers(f);
     return joined;
   }

@@ -1,5 +1,6 @@
 /** A history that was read from files, and the locations (file and line) of its operations. */
 
+import type { OperationColumns } from '../columns.ts';
 import type { Notation } from '../notation.ts';
 import type { Json, MutableOperation, Operation } from '../operation.ts';
 import type { UnreadData } from './doubts/unread-fields.ts';
@@ -8,9 +9,9 @@ import { HistoryError } from './format.ts';
 import { formatLocation, type Location, toLine } from './location.ts';
 import type { ParseSummary } from './read-audit.ts';
 
-export interface ReadHistory {
+export interface ReadHistory<Operations = Operation[]> {
   /** All operations, in the order in which they began. */
-  readonly operations: Operation[];
+  readonly operations: Operations;
   /** The name of the format that was read. */
   readonly format: string;
   /** True for Knossos files: the registers' initial value is unspecified, and a `nil` read may mean "any value". */
@@ -42,7 +43,7 @@ export type AnswerKind = 'status' | 'blank' | 'missing key' | 'not-found word' |
  * Operations as their files state them, before `interpretHistory`. `functions` maps the files' function names to the
  * standard ones. `unread` holds the fields that the reader did not understand.
  */
-export type RawHistory = Omit<ReadHistory, 'initialUnknown'> & {
+export type RawHistory = Omit<ReadHistory<OperationColumns>, 'initialUnknown'> & {
   readonly functions: ReadonlyMap<string, string>;
   readonly unread?: UnreadData | undefined;
   readonly answers?: ReadonlySet<AnswerKind> | undefined;

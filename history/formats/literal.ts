@@ -43,12 +43,15 @@ const EMPTY_OBJECTS_HINT = "Go's json.Marshal drops lower-case fields: see docs/
 
 class LiteralCalls implements CallReader {
   readonly #builder: HistoryBuilder;
+  /** A user's model takes objects. */
+  readonly #operations: readonly MutableOperation[];
   /** By position, the expected values and the candidates for the answer. */
   readonly #expected: (Json | undefined)[] = [];
   readonly #answers: { [field in AnswerField]?: (Json | undefined)[] } = {};
 
   constructor(builder: HistoryBuilder) {
     this.#builder = builder;
+    this.#operations = builder.history.objects;
   }
 
   nameFunction = (name: string): string => name;
@@ -134,7 +137,8 @@ class LiteralCalls implements CallReader {
   }
 
   finish({ fields, records }: ParseSummary): string[] {
-    const { operations, echoes } = this.#builder;
+    const { echoes } = this.#builder;
+    const operations = this.#operations;
     const notes: string[] = [];
     const answered = new Set<string>();
     for (const field of ANSWER_FIELDS) {
@@ -167,7 +171,8 @@ class LiteralCalls implements CallReader {
 
   /** The functions that are `answered` already keep their results. */
   #observeEchoes(values: readonly (Json | undefined)[], answered: ReadonlySet<string>): void {
-    const { operations, echoes } = this.#builder;
+    const { echoes } = this.#builder;
+    const operations = this.#operations;
     values.forEach((value, at) => {
       const operation = operations[at] as MutableOperation;
       echoes.observe(operation, value as Json);
@@ -180,14 +185,14 @@ class LiteralCalls implements CallReader {
     const flags = this.#answers[field] ?? [];
     const users = this.#findFunctions(flags, (flag) => parseBoolean(flag) === true);
     const isAboutKey = field === 'found' || field === 'absent';
-    for (const { f, index, result } of this.#builder.operations) {
+    for (const { f, index, result } of this.#operations) {
       const saysNo = parseBoolean(flags[index]) === (field === 'absent') && (users.size === 0 || users.has(f));
       if (!saysNo || !functions.includes(f) || (isAboutKey ? result === null : result === false)) continue;
       if (field === 'outcome' && result === null) continue;
       const what = `"${name}" of ${f} is ${flags[index]}, but your model would get only the answer ${shortJson(result)}`;
       const error = new HistoryError(`${what}; --map can return both`, null);
       // A mark would also turn calls that timed out into answers.
-      if (this.#builder.operations.some((call) => call.f === f && call.outcome !== 'ok')) throw error;
+      if (this.#operations.some((call) => call.f === f && call.outcome !== 'ok')) throw error;
       const meaning = isAboutKey ? 'absent' : 'refused';
       const columns = formatMark({ meaning, field: name, word: toMarkWord(flags[index]), functions: [f] });
       const advice = `; to give it ${isAboutKey ? null : false}, pass ${formatColumnsOption(columns)}`;
@@ -197,7 +202,7 @@ class LiteralCalls implements CallReader {
 
   /** A function that uses the field `expected` takes `[expected, value]`. A blank that every record has is unused. */
   #pairExpectedValues(): void {
-    const { operations } = this.#builder;
+    const operations = this.#operations;
     const isEverywhere = operations.every((_, at) => this.#expected[at] !== undefined);
     const names = this.#findFunctions(this.#expected, (expected) => !isEverywhere || !isBlank(expected));
     for (const f of names) this.#builder.echoes.forget(f);
@@ -212,7 +217,7 @@ class LiteralCalls implements CallReader {
   ): Set<string> {
     const names = new Set<string>();
     values.forEach((value, at) => {
-      const operation = this.#builder.operations[at] as MutableOperation;
+      const operation = this.#operations[at] as MutableOperation;
       if (matches(value as Json, operation)) names.add(operation.f);
     });
     return names;

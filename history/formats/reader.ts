@@ -7,6 +7,7 @@
  * to be outcomes, as in `--columns info=gave_up:true`. If the user gave a map, `map/` first rewrites each record.
  */
 
+import { OperationColumns } from '../columns.ts';
 import type { Json, MutableOperation } from '../operation.ts';
 import type { HistoryBuilder } from './builder/builder.ts';
 import { EventsBuilder } from './builder/events.ts';
@@ -34,7 +35,12 @@ import { DocumentParser } from './syntax/document.ts';
 import type { RecordLayout, RecordSink, RecordValues } from './syntax/record.ts';
 import type { ValueRules } from './value-rules.ts';
 
-export const EMPTY_HISTORY = { operations: [], notes: [], functions: new Map(), lineOf: () => null };
+export const EMPTY_HISTORY = {
+  operations: new OperationColumns(),
+  notes: [],
+  functions: new Map(),
+  lineOf: () => null,
+};
 const NEMESIS = 'events of the nemesis';
 /** Below this many transactions, packing their steps saves nothing worth the time. */
 const PACKING_THRESHOLD = 2000;
@@ -57,7 +63,7 @@ export class HistoryReader implements RecordSink {
   /** Null for the files of Jepsen, etcd and Ordeal, whose outcomes we know. */
   #errors: UnknownErrors | null = null;
   /** Failures that the user's marks turn into results: false for a refused cas, null for an empty dequeue. */
-  readonly #declaredResults = new Map<MutableOperation, false | null>();
+  readonly #declaredResults = new Map<number, false | null>();
   readonly #mapper: RecordMapper | null;
   readonly #unreadTimes = new UnreadTimes();
   readonly #packed = new PackedSteps();
@@ -103,14 +109,13 @@ export class HistoryReader implements RecordSink {
   }
 
   #build(builder: HistoryBuilder, kind: RecordKind): void {
-    const { fields, operations, audit } = builder;
-    const countBefore = operations.length;
+    const { fields, history, audit } = builder;
+    const countBefore = history.length;
     const isCompletion = kind !== 'invoke';
     const meaning = isCompletion ? this.#marks?.findMeaning(fields) : undefined;
     fields.declaredOutcome = meaning === 'refused' ? 'fail' : meaning;
-    const position = builder.add(kind);
-    // The builder ignored the record.
-    if (position < 0) return;
+    if (!builder.add(kind)) return;
+    const { position, current: operation } = builder;
     audit.used++;
     audit.noteColumns(fields);
     const beginsOperation = position === countBefore;
@@ -119,12 +124,12 @@ export class HistoryReader implements RecordSink {
     if (kind !== 'operation' && fields.record[FIELD.time] === undefined)
       this.#unreadTimes.observe(fields, position, !isCompletion);
     if (!isCompletion) return;
-    const operation = operations[position] as MutableOperation;
     if ((meaning === 'refused' || meaning === 'absent') && builder.calls.isMarkAnswer(meaning, operation.f))
-      this.#declaredResults.set(operation, meaning === 'refused' ? false : null);
+      this.#declaredResults.set(position, meaning === 'refused' ? false : null);
     if (operation.outcome !== 'ok') this.#errors?.observe(fields, position, operation);
-    if (position < PACKING_THRESHOLD || this.#options.onlyVerdict !== true) return;
-    if (builder.calls.isSettled(operation)) operations[position] = this.#packed.pack(operation);
+    const mayPack = position >= PACKING_THRESHOLD && this.#options.onlyVerdict === true;
+    if (mayPack && builder.calls.isSettled(operation)) history.objects[position] = this.#packed.pack(operation);
+    else history.set(position, operation);
   }
 
   #startBuilding(): void {
@@ -171,6 +176,7 @@ export class HistoryReader implements RecordSink {
     this.#startBuilding();
     const builder = this.#builder;
     const audit = this.#audit;
+    builder?.storeOpenOperations();
     if (builder !== null) this.#adoptFields(builder);
     const parseSummary = this.parseSummary;
     const { missing } = this.#names;
@@ -184,7 +190,7 @@ export class HistoryReader implements RecordSink {
     if (document.isTable && missing.length > 0)
       throw new HistoryError(`--columns names ${missing.join(', ')}, but the table has no such column`);
     requireColumnsPresent(this.#columnsFlag.columns, (name) => missing.includes(name), this.#options.join === true);
-    if ((audit.ignored.get(INVOCATIONS_WITHOUT_PROCESS)?.count ?? 0) > builder.operations.length)
+    if ((audit.ignored.get(INVOCATIONS_WITHOUT_PROCESS)?.count ?? 0) > builder.history.length)
       throw new HistoryError('some invocations have neither a :process nor a completion');
     const marksWithoutField = this.#marks?.missing ?? [];
     // A mark on the word "null" also matches a missing field, so with a misspelt field name it would match every
@@ -195,12 +201,14 @@ export class HistoryReader implements RecordSink {
     const parsed = finishHistory(builder, parseSummary);
     const known = Object.values(parseSummary.fields).flat();
     const undeclared = this.#unread.fields.filter(({ name }) => !audit.isMarked(name) && !known.includes(name));
-    requireNoMissingField(undeclared, builder.operations, this.#columnsFlag.columns);
+    requireNoMissingField(undeclared, builder.history, this.#columnsFlag.columns);
     const errors = this.#errors?.found.values().toArray();
-    const { operations } = builder;
+    const operations = builder.history;
     const unread = errors && { operations, errors, fields: this.#unread.fields, locationAt: createLocator(builder) };
-    for (const [operation, result] of this.#declaredResults)
+    for (const [position, result] of this.#declaredResults) {
+      const operation = operations.objects[position] as MutableOperation;
       if (operation.completedAt !== null) Object.assign(operation, { outcome: 'ok', result });
+    }
     const absentFieldNames = new Set([...missing, ...marksWithoutField.map(({ field }) => field)]);
     parsed.notes.push(
       ...describeDialect(parseSummary, this.#options.tuples),

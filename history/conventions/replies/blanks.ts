@@ -23,10 +23,9 @@ export function clearBlankResults(calls: ProvisionalCalls): void {
     const isCasWithSuccessFlag = f === 'cas' && (calls.replies.signalsInFile & SIGNAL.succeeded) !== 0;
     const isPlaceholder = (result: Json): boolean =>
       isBlank(result) && (result !== 0 || f === 'write' || f === 'put' || isCasWithSuccessFlag);
-    const returnsData = calls.operations.some(
-      (operation) => operation.f === f && operation.outcome === 'ok' && !isPlaceholder(operation.result),
-    );
-    if (returnsData) continue;
+    const answered = calls.builder.history.representatives.filter((call) => call.f === f && call.result !== null);
+    if (answered.length === 0 || answered.some(({ outcome, result }) => outcome === 'ok' && !isPlaceholder(result)))
+      continue;
     // A write without a value may have it in its completion.
     for (const operation of calls.operations) {
       const { value, outcome, result } = operation;
@@ -58,13 +57,13 @@ export function clearMetadataOnlyResults(calls: ProvisionalCalls, ignoredFields:
  * blank in its value field was really written.
  */
 export function chooseReadResultField(calls: ProvisionalCalls): void {
-  const { replies, operations } = calls;
+  const { replies } = calls;
   if (replies.valueFields.length === 0 && !calls.answers.has('blank')) return;
   // A log's poll has an argument, but is still called dequeue here.
   const hasPolls = [...calls.builder.functions.keys()].some((name) => /poll/i.test(String(name)));
   const reads = findOkPositions(calls, (f) => returnsFoundValue(f) && !(hasPolls && f === 'dequeue'));
   const recordHasResultField = (position: number): boolean => replies.has(position, SIGNAL.hasResultField);
-  const written = createWrittenValueSet(operations);
+  const written = createWrittenValueSet(calls.operations);
   const isDataInResultField = reads.some(
     (position) => recordHasResultField(position) && !isBlank(calls.at(position).result),
   );

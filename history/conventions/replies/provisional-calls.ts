@@ -11,7 +11,6 @@ export class ProvisionalCalls {
   readonly builder: HistoryBuilder;
   readonly dialect: Dialect;
   readonly fields: RecordFields;
-  readonly operations: MutableOperation[];
   readonly replies = new ReplySignals();
   readonly answers = new Set<AnswerKind>();
 
@@ -19,7 +18,11 @@ export class ProvisionalCalls {
     this.builder = builder;
     this.dialect = builder.dialect;
     this.fields = builder.fields;
-    this.operations = builder.operations;
+  }
+
+  /** This makes an object of each operation, so a pass first makes sure that it has something to correct. */
+  get operations(): MutableOperation[] {
+    return this.builder.history.objects;
   }
 
   at(position: number): MutableOperation {

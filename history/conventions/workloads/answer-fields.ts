@@ -15,12 +15,13 @@ const FIELD_NAME = /^(?:(?:output|response|result|reply|answer) )?(existed|prev(
 const saysNothing = ({ result }: Operation): boolean => isBlank(result) || parseOutcome(result) === 'ok';
 
 /** Changes the operations in place. Returns the fields of which nothing is left unread, and marks them as adopted. */
-export function adoptAnswerFields({ operations, fields }: UnreadData): UnreadField[] {
+export function adoptAnswerFields({ operations: history, fields }: UnreadData): UnreadField[] {
   const findField = (start: string): UnreadField | undefined =>
     fields.find(({ name }) => FIELD_NAME.exec(splitIntoWords(name).join(' '))?.[1]?.startsWith(start));
   const previous = findField('prev');
   const existed = findField('existed');
   if (previous === undefined && existed === undefined) return [];
+  const operations = history.objects;
   if (!operations.every(({ f }) => isRead(f) || UPDATES.includes(f) || f === 'cas' || f === 'append')) return [];
   const adopted: UnreadField[] = [];
   // The reader does not keep the lists and objects of unread fields.

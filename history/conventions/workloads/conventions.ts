@@ -176,12 +176,12 @@ const NO_VALUES = 'says what it wrote: add a column or field "value", or name it
  * @param mayBeSet false if the user named a model other than a set
  */
 export function applyConventions(history: RawHistory, mayBeSet: boolean): string[] {
-  const operations = history.operations as MutableOperation[];
+  const all = history.operations;
   const names = new Map(history.functions);
   const { reading: dialect } = history;
   if (LOG_FUNCTIONS.some((f) => names.has(f)) && names.has('poll')) {
     names.set('poll', 'poll');
-    operations.forEach(createRenaming({ dequeue: 'poll' }).apply);
+    all.objects.forEach(createRenaming({ dequeue: 'poll' }).apply);
   }
   const renamed = [...names].filter(([bare, name]) => bare !== name);
   const functionNames = new Set(names.values());
@@ -197,13 +197,15 @@ export function applyConventions(history: RawHistory, mayBeSet: boolean): string
         detectSynonyms,
         detectKeywordFields,
       ];
-  const conventions = detectors.flatMap((detect) => detect(operations, functionNames) ?? []);
+  const examined = history.answers?.has('not-found word') ? all.objects : all.representatives;
+  const conventions = detectors.flatMap((detect) => detect(examined, functionNames) ?? []);
   const notes = [
     ...(renamed.length === 0 ? [] : [describeRenaming(renamed)]),
     ...conventions.flatMap(({ note }) => note ?? []),
   ];
-  for (const { apply, renames } of conventions) if (!renames) operations.forEach(apply);
-  for (const { apply, renames } of conventions) if (renames) operations.forEach(apply);
+  for (const { apply, renames } of conventions) if (!renames) all.objects.forEach(apply);
+  for (const { apply, renames } of conventions) if (renames) all.objects.forEach(apply);
+  const operations = all.representatives;
   const hasWrites = !takesValuesLiterally && (functionNames.has('write') || functionNames.has('put'));
   const write = hasWrites ? operations.find(isWrite) : undefined;
   // Without the written values, every read would seem to return a value that nobody wrote.

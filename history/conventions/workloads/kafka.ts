@@ -33,7 +33,7 @@ const keyNameOf = (key: Json = null): string => (typeof key === 'string' ? key :
 
 export function isKafka({ operations, functions }: RawHistory): boolean {
   if (!['send', 'poll', 'txn'].some((f) => functions.has(f))) return false;
-  const first = operations.find(
+  const first = operations.objects.find(
     (operation) => hasSteps(operation) && Array.isArray(operation.value) && Array.isArray(operation.value[0]),
   );
   return [first?.value ?? []].flat().some((step) => isSend(step) || isPoll(step));

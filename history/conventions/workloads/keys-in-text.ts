@@ -3,6 +3,7 @@
 import { isEventDialect } from '../../formats/dialect/dialect.ts';
 import { createErrorAt, type RawHistory } from '../../formats/file-history.ts';
 import { shortJson } from '../../formats/format.ts';
+import type { Operation } from '../../operation.ts';
 import { isRead } from '../../operation-names.ts';
 
 /** Separates the key from the value. */
@@ -10,13 +11,15 @@ const SEPARATOR = /[\s=:,;|>]+/;
 
 /** Throws HistoryError if there are no keys, no read finds a written text, and some read finds the end of one. */
 export function requireNoKeysInText(history: RawHistory): void {
-  const { operations, reading, unread } = history;
+  const { reading, unread } = history;
   // We know how Jepsen, etcd and Ordeal write their keys.
   if (unread === undefined || reading === undefined) return;
+  if (history.operations.representatives.some(({ key }) => key !== null)) return;
+  const isText = ({ f, value }: Operation): boolean => (f === 'write' || f === 'put') && typeof value === 'string';
+  const operations = history.operations.representatives.some(isText) ? history.operations.objects : [];
   const written = new Set<string>();
   for (const operation of operations) {
-    const { f, key } = operation;
-    if (key !== null) return;
+    const { f } = operation;
     if (f !== 'write' && f !== 'put') continue;
     const { value } = operation;
     if (typeof value !== 'string' || !SEPARATOR.test(value)) return;

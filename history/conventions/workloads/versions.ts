@@ -20,8 +20,9 @@ interface VersionedOperation {
 }
 
 /** Changes the operations in place. Returns the fields that it has read; none if the run is of another kind. */
-export function adoptVersions({ operations, fields }: UnreadData): UnreadField[] {
+export function adoptVersions({ operations: history, fields }: UnreadData): UnreadField[] {
   const candidates = fields.filter(({ name }) => VERSION_NAME.test(name));
+  const operations = candidates.length === 0 ? [] : history.objects;
   if (candidates.length === 0 || !operations.every(({ f }) => isRead(f) || f === 'put' || f === 'write')) return [];
   const isOnPuts = ({ name, atInvocation }: UnreadField): boolean =>
     !REPLY_PATH.test(name) && operations.some(({ f }, at) => !isRead(f) && typeof atInvocation[at] === 'number');

@@ -3,9 +3,11 @@
  * invocation and a completion per operation) and files of whole operations. `fields` holds the current record, and
  * `dialect` says how this file is to be read. A record that does not fit throws a HistoryError with its line.
  *
- * An operation's "position" is its index in `operations`, which is in file order.
+ * An operation is an object only while it is open, and then goes into `history`. Its "position" is its row there, which
+ * is in file order.
  */
 
+import { OperationColumns, REGISTER_ACCESSES } from '../../columns.ts';
 import { readsManyKeys } from '../../declarations/key-reads.ts';
 import type { FileTraits } from '../../notation.ts';
 import { FINAL_READ, type Json, type MutableOperation } from '../../operation.ts';
@@ -29,13 +31,14 @@ import { RecordTimes } from './time/record-times.ts';
 /** A process number or name; undefined if the record names no client. */
 export type ClientId = number | string | undefined;
 
-/**
- * The `completedAt` of an open operation until the file is finished. With null, V8 would box every end time anew, which
- * doubles the garbage collector's work.
- */
-export const PENDING = Number.NaN;
+/** Defined outside the class, so that the closure does not keep the whole reader in memory. */
+const createEchoes = (history: OperationColumns) => new Echoes((at) => history.objects[at] as MutableOperation);
 
 const LOOKALIKE_KEYS_NOTE = 'keys that differ from another only in their type, like 1 and "1", taken as separate keys';
+
+export interface OrderedHistory extends FileTraits {
+  readonly operations: OperationColumns;
+}
 
 export abstract class HistoryBuilder {
   readonly dialect: Dialect;
@@ -43,12 +46,15 @@ export abstract class HistoryBuilder {
   readonly audit: ReadAudit;
   readonly times: RecordTimes;
   /** In the order of the file. */
-  readonly operations: MutableOperation[] = [];
+  readonly history = new OperationColumns();
+  /** The operation of the last record. */
+  current!: MutableOperation;
+  position = 0;
   /** The locations of each operation's invocation and completion, by position. */
   readonly invocationLines = new NumberList();
   readonly completionLines = new NumberList();
   readonly calls: CallReader;
-  readonly echoes = new Echoes();
+  readonly echoes = createEchoes(this.history);
   /** The updates whose result was taken for an unused field, by that result. */
   readonly clearedBlanks = new Map<Json, MutableOperation[]>();
   /** The name of each function in `operations`, by its spelling in the file. */
@@ -77,16 +83,19 @@ export abstract class HistoryBuilder {
   }
 
   /**
-   * Takes the record that `fields` holds. Returns the position of its operation, or -1 if the record was counted as
-   * ignored.
+   * Takes the record that `fields` holds, and sets `current` and `position`. False if the record was counted as
+   * ignored. The caller stores an operation that is complete.
    */
-  abstract add(kind: RecordKind): number;
+  abstract add(kind: RecordKind): boolean;
+
+  /** Stores the operations that never completed. */
+  storeOpenOperations(): void {}
 
   /** Whether the file has no times of its own. */
   abstract readonly timeless: boolean;
 
-  /** Puts the operations in their order, once their times are in nanoseconds. Adds to `notes`. */
-  abstract order(operations: MutableOperation[], notes: string[]): FileTraits;
+  /** Returns the operations in their order, once their times are in nanoseconds. Adds to `notes`. */
+  abstract order(history: OperationColumns, notes: string[]): OrderedHistory;
 
   protected addOperation(
     clientId: ClientId,
@@ -96,7 +105,7 @@ export abstract class HistoryBuilder {
     invokedAt: number,
   ): MutableOperation {
     const { record, line } = this.fields;
-    const index = this.operations.length;
+    const index = this.history.length;
     if (index >= READ_LIMITS.operationsMax)
       throw this.fields.error(`more than ${READ_LIMITS.operationsMax} operations`);
     if (typeof clientId !== 'number') this.unnumbered.getOrInsert(clientId, []).push(index);
@@ -111,10 +120,12 @@ export abstract class HistoryBuilder {
       result: null,
       error: null,
       invokedAt,
-      completedAt: PENDING,
+      completedAt: null,
       node: typeof node === 'string' ? node : null,
     };
-    this.operations.push(operation);
+    this.history.add(operation);
+    this.current = operation;
+    this.position = index;
     this.invocationLines.push(line);
     this.completionLines.push(line);
     return operation;
@@ -136,8 +147,12 @@ export abstract class HistoryBuilder {
 
   protected resolveFunction(f: string | number): string {
     const known = this.functions.get(f);
-    if (known === undefined) this.functions.set(f, this.calls.nameFunction(bareName(String(f))));
-    return known ?? this.resolveFunction(f);
+    if (known !== undefined) return known;
+    const name = this.calls.nameFunction(bareName(String(f)));
+    this.functions.set(f, name);
+    // The models of other data types take objects, so these are kept from here on.
+    if (!REGISTER_ACCESSES.has(name)) void this.history.objects;
+    return name;
   }
 
   requireArgument(f: string, given: Json): Json {
@@ -188,12 +203,13 @@ export abstract class HistoryBuilder {
   }
 
   /** For files that give each operation's index. */
-  protected sortByIndex(operations: MutableOperation[]): void {
-    if (operations.every(({ index }, at) => index === at)) return;
-    operations.sort((a, b) => a.index - b.index);
+  protected sortByIndex(history: OperationColumns): OperationColumns {
+    const indexes = history.index.subarray(0, history.length);
+    if (indexes.every((index, at) => at === 0 || index > (indexes[at - 1] as number))) return history;
+    const operations = history.objects.toSorted((a, b) => a.index - b.index);
     const duplicate = operations.find(({ index }, at) => operations[at + 1]?.index === index)?.index;
-    if (duplicate === undefined) return;
-    const [firstLine, secondLine] = this.operations.flatMap(({ index }, at) =>
+    if (duplicate === undefined) return OperationColumns.of(operations);
+    const [firstLine, secondLine] = history.objects.flatMap(({ index }, at) =>
       index === duplicate ? this.invocationLines.at(at) : [],
     );
     throw new HistoryError(

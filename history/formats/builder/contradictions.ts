@@ -17,6 +17,8 @@ import { excerpt, HistoryError, shortJson } from '../format.ts';
 import type { HistoryBuilder } from './builder.ts';
 
 export const isWrite = ({ f }: Operation): boolean => f === 'write' || f === 'put';
+const isAnsweredUpdate = ({ f, outcome, result }: Operation): boolean =>
+  (f === 'write' || f === 'cas') && outcome === 'ok' && result !== null;
 /** Never true of an indeterminate write, whose value would then be unknown. */
 const hasValueOnlyInCompletion = ({ value, result, outcome }: Operation): boolean =>
   value === null && outcome !== 'info' && (result !== null || outcome === 'fail');
@@ -35,26 +37,29 @@ function answersWithRevision({ value, result }: Operation, hasWatches: boolean):
  * Checks each write and cas. Transactions and Ordeal's exported events were checked while they were read. Returns notes
  * for the user.
  */
-export function compareResults({ operations, completionLines, dialect }: HistoryBuilder): string[] {
+export function compareResults({ history, completionLines, dialect }: HistoryBuilder): string[] {
   if (dialect.records === 'own events') return [];
   // Some files invoke every write with nil, and give its value only on completion. That value becomes the argument.
   const areValuesInCompletions =
     isEventDialect(dialect) &&
-    operations.every((operation) => !isWrite(operation) || hasValueOnlyInCompletion(operation));
-  const writesToFix = areValuesInCompletions ? operations.filter(isWrite) : [];
+    history.representatives.some(isWrite) &&
+    history.representatives.every((operation) => !isWrite(operation) || hasValueOnlyInCompletion(operation));
+  const writesToFix = areValuesInCompletions ? history.objects.filter(isWrite) : [];
   for (const write of writesToFix) [write.value, write.result] = [write.result, null];
-  const hasWatches = operations.some(isWatch);
-  operations.forEach((operation, at) => {
-    if (operation.f === 'write' && answersWithRevision(operation, hasWatches)) return;
-    if ((operation.f === 'write' || operation.f === 'cas') && operation.outcome === 'ok' && operation.result !== null)
-      requireConsistentResult(
-        operation,
-        !isEventDialect(dialect),
-        completionLines.at(at) as number,
-        // 'open' means that the file's pairs could still be [key value] tuples.
-        dialect.tuples === 'open',
-      );
-  });
+  const hasResults = history.representatives.some(isAnsweredUpdate);
+  const hasWatches = hasResults && history.representatives.some(isWatch);
+  for (let at = 0; hasResults && at < history.length; at++) {
+    const operation = history.at(at);
+    if (!isAnsweredUpdate(operation) || (operation.f === 'write' && answersWithRevision(operation, hasWatches)))
+      continue;
+    // 'open' means that the file's pairs could still be [key value] tuples.
+    requireConsistentResult(
+      operation,
+      !isEventDialect(dialect),
+      completionLines.at(at) as number,
+      dialect.tuples === 'open',
+    );
+  }
   return writesToFix.length > 0 ? ['written values appear only in completions'] : [];
 }
 

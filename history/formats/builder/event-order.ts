@@ -12,7 +12,8 @@
  *    Jepsen timestamps an event before writing it, so its times can go slightly backwards.
  */
 
-import { endTimeOf, FINAL_READ, type MutableOperation, sortByInvocation } from '../../operation.ts';
+import { OperationColumns } from '../../columns.ts';
+import { FINAL_READ, type MutableOperation, sortByInvocation } from '../../operation.ts';
 import { HistoryError } from '../format.ts';
 import { formatLocation } from '../location.ts';
 import { NumberList } from './number-list.ts';
@@ -60,22 +61,23 @@ export class EventOrder {
     return this.#events.length > 0 && this.timeless;
   }
 
-  /** Reconciles times with file order (see the top of this file). Returns notes on the adjustments. */
-  reconcileTimes(operations: MutableOperation[], isExcerpt: boolean): string[] {
+  /** Reconciles times with file order (see the top of this file), and adds notes on the adjustments. */
+  reconcileTimes(history: OperationColumns, isExcerpt: boolean, notes: string[]): OperationColumns {
     if (this.usesPositions) {
-      if (this.#hasTimes === true) this.#mapEventTimes(operations, (_, position) => position);
-      return ['the file has no times: the positions of events stand for them'];
+      if (this.#hasTimes === true) this.#mapEventTimes(history, (_, position) => position);
+      notes.push('the file has no times: the positions of events stand for them');
     }
-    if (this.#firstBackwardsLine === null) return [];
-    const runForwards = operations.every((operation) => endTimeOf(operation) >= operation.invokedAt);
-    if (runForwards && (this.#isLoggedOnCompletion || this.#isConcatenated(operations))) {
-      sortByInvocation(operations);
+    if (this.usesPositions || this.#firstBackwardsLine === null) return history;
+    const { invokedAt, completedAt } = history;
+    const runForwards = !completedAt.some((end, at) => end < (invokedAt[at] as number));
+    if (runForwards && (this.#isLoggedOnCompletion || this.#isConcatenated(history))) {
       const cause = this.#isLoggedOnCompletion
         ? 'operations were logged on completion'
         : 'operations come from several logs';
-      return [`${cause}: they are ordered by their times, not by their position in the file`];
+      notes.push(`${cause}: they are ordered by their times, not by their position in the file`);
+      return renumberByInvocation(history);
     }
-    if (!isExcerpt && this.#hasReversedPair(operations))
+    if (!isExcerpt && this.#hasReversedPair(history))
       throw new HistoryError(
         'times run backwards, and contradict the order of the operations: sort the events by time',
         this.#firstBackwardsLine,
@@ -85,7 +87,7 @@ export class EventOrder {
     let recordedCompletionTime = Number.NaN;
     // Make the times monotonic. An invocation stays strictly after the previous completion, unless the file gave both
     // the same time.
-    this.#mapEventTimes(operations, (time, _, isInvocation) => {
+    this.#mapEventTimes(history, (time, _, isInvocation) => {
       last = Math.max(last, time);
       if (isInvocation && last <= adjustedCompletionTime && time !== recordedCompletionTime)
         last = adjustedCompletionTime + 1;
@@ -95,18 +97,19 @@ export class EventOrder {
       }
       return last;
     });
-    return [`times run backwards at ${formatLocation(this.#firstBackwardsLine)}: events are ordered as in the file`];
+    notes.push(`times run backwards at ${formatLocation(this.#firstBackwardsLine)}: events are ordered as in the file`);
+    return history;
   }
 
   /** Whether time runs backwards where one set of clients ends and another begins. */
-  #isConcatenated(operations: readonly MutableOperation[]): boolean {
-    const clientAt = (position: number) => operations[this.#events.at(position) as number]?.process;
+  #isConcatenated(history: OperationColumns): boolean {
+    const clientAt = (position: number) => history.process[this.#events.at(position) as number];
     const lastEvents = new Map<number | undefined, number>();
     for (let position = 0; position < this.#events.length; position++) lastEvents.set(clientAt(position), position);
     let busyUntil = -1;
     let last = Number.NEGATIVE_INFINITY;
     let isConcatenated = false;
-    this.#mapEventTimes(operations, (time, position) => {
+    this.#mapEventTimes(history, (time, position) => {
       isConcatenated ||= time < last && busyUntil < position;
       busyUntil = Math.max(busyUntil, lastEvents.get(clientAt(position)) as number);
       last = time;
@@ -116,28 +119,29 @@ export class EventOrder {
   }
 
   /** Whether an operation follows another in the file, but by its times ended before that one began. */
-  #hasReversedPair(operations: readonly MutableOperation[]): boolean {
+  #hasReversedPair(history: OperationColumns): boolean {
     let latestStart = Number.NEGATIVE_INFINITY;
     let reverses = false;
-    this.#mapEventTimes(operations, (time, position, isInvocation) => {
-      const { invokedAt, completedAt } = operations[this.#events.at(position) as number] as MutableOperation;
-      if (isInvocation) reverses ||= completedAt !== null && completedAt < latestStart;
-      else latestStart = Math.max(latestStart, invokedAt);
+    this.#mapEventTimes(history, (time, position, isInvocation) => {
+      const at = this.#events.at(position) as number;
+      if (isInvocation) reverses ||= (history.completedAt[at] as number) < latestStart;
+      else latestStart = Math.max(latestStart, history.invokedAt[at] as number);
       return time;
     });
     return reverses;
   }
 
   #mapEventTimes(
-    operations: readonly MutableOperation[],
+    history: OperationColumns,
     mapTime: (time: number, position: number, isInvocation: boolean) => number,
   ): void {
-    const begun = new Uint8Array(operations.length);
+    const begun = new Uint8Array(history.length);
     for (let position = 0; position < this.#events.length; position++) {
       const at = this.#events.at(position) as number;
-      const operation = operations[at] as MutableOperation;
-      if (begun[at] === 1) operation.completedAt = mapTime(operation.completedAt ?? 0, position, false);
-      else operation.invokedAt = mapTime(operation.invokedAt, position, true);
+      const field = begun[at] === 1 ? 'completedAt' : 'invokedAt';
+      const time = (begun[at] === 1 ? history.completedAt : history.invokedAt)[at] as number;
+      const mapped = mapTime(time, position, begun[at] === 0);
+      if (mapped !== time) history.update(field, at, mapped);
       begun[at] = 1;
     }
   }
@@ -148,14 +152,21 @@ export class EventOrder {
  * after its client's previous one, or before everything else. That rules out no order that could have happened. A final
  * read begins when all else is over.
  */
-export function backdateInvocations(unpaired: MutableOperation[], operations: MutableOperation[]): void {
-  if (unpaired.length === 0) return;
-  const start = operations.reduce((first, { invokedAt }) => Math.min(first, invokedAt), Infinity);
+export function backdateInvocations(unpaired: MutableOperation[], history: OperationColumns): OperationColumns {
+  if (unpaired.length === 0) return history;
+  const start = history.objects.reduce((first, { invokedAt }) => Math.min(first, invokedAt), Infinity);
   const freeFrom = new Map<number, number>();
   for (const operation of unpaired.sort((a, b) => a.index - b.index)) {
     if (operation.value !== FINAL_READ)
       operation.invokedAt = Math.min(operation.invokedAt, freeFrom.get(operation.process) ?? start);
     freeFrom.set(operation.process, Number(operation.completedAt) + 1);
   }
+  return renumberByInvocation(history);
+}
+
+/** The objects are shared with `history`, which keeps their order in the file. */
+export function renumberByInvocation(history: OperationColumns): OperationColumns {
+  const operations = history.objects.slice();
   sortByInvocation(operations);
+  return OperationColumns.of(operations);
 }

@@ -4,7 +4,7 @@
  * in an excerpt of a run, becomes an operation too.
  */
 
-import type { FileTraits } from '../../notation.ts';
+import type { OperationColumns } from '../../columns.ts';
 import type { Json, MutableOperation, OperationOutcome } from '../../operation.ts';
 import { sameJson } from '../../same-json.ts';
 import { addClientAdvice, addColumnsAdvice, guessFieldNames } from '../dialect/columns.ts';
@@ -16,7 +16,7 @@ import { bareName, type EventType, parseClientId } from '../dialect/vocabulary.t
 import { EXPECTED_EVENT, type HistoryError, shortJson } from '../format.ts';
 import { formatLocation } from '../location.ts';
 import { INVOCATIONS_WITHOUT_PROCESS } from '../read-audit.ts';
-import { type ClientId, HistoryBuilder } from './builder.ts';
+import { type ClientId, HistoryBuilder, type OrderedHistory } from './builder.ts';
 import { backdateInvocations, EventOrder } from './event-order.ts';
 import { type Call, type CallId, IDLE, OpenCalls, readCallId } from './open-calls.ts';
 import { errorText, readError, readStatus, readVagueStatus } from './outcomes.ts';
@@ -52,22 +52,33 @@ export class EventsBuilder extends HistoryBuilder {
     return this.#order.timeless;
   }
 
-  add(kind: RecordKind): number {
+  add(kind: RecordKind): boolean {
     const { fields } = this;
     if (kind === 'operation') throw fields.error('a whole operation among events; expected one or the other');
     const clientId = parseClientId(fields.record[FIELD.process]) as ClientId;
     const time = this.times.readTime(FIELD.time);
     const latest = clientId === undefined ? clientId : this.#calls.latest[clientId];
     const id = readCallId(fields);
-    if (id !== undefined && this.#needsId(kind, clientId, latest)) return this.#addById(kind, clientId, id, time);
-    if (!Number.isSafeInteger(clientId) && this.#isIgnored(clientId, kind, latest)) return -1;
+    if (id !== undefined && this.#needsId(kind, clientId, latest)) this.#addById(kind, clientId, id, time);
+    else if (!Number.isSafeInteger(clientId) && this.#isIgnored(clientId, kind, latest)) return false;
+    else this.#addByClient(kind, clientId, id, time, latest);
+    return true;
+  }
+
+  override storeOpenOperations(): void {
+    for (const { position, operation } of this.#calls.open) this.history.set(position, operation as MutableOperation);
+  }
+
+  #addByClient(kind: EventType, clientId: ClientId, id: CallId | undefined, time: number | null, latest?: Call): void {
     const f = this.#readFunction(kind === 'invoke' ? undefined : latest);
-    if (kind === 'invoke') return this.#addInvocation(clientId, id, f, time, latest);
-    if (this.audit.pairedBy !== null)
-      throw fields.error(`there is no "${this.audit.pairedBy}" to find the invocation by`);
-    if (latest === undefined) return this.#addUnpairedCompletion(clientId, kind, f, time);
-    if (id !== latest.id) this.#idsDiffer = true;
-    return this.#addCompletion(latest, kind, f, time);
+    if (kind === 'invoke') this.#addInvocation(clientId, id, f, time, latest);
+    else if (this.audit.pairedBy !== null)
+      throw this.fields.error(`there is no "${this.audit.pairedBy}" to find the invocation by`);
+    else if (latest === undefined) this.#addUnpairedCompletion(clientId, kind, f, time);
+    else {
+      if (id !== latest.id) this.#idsDiffer = true;
+      this.#addCompletion(latest, kind, f, time);
+    }
   }
 
   /** Whether an event that has an id must be paired by it. After the first such event, all are. */
@@ -81,7 +92,7 @@ export class EventsBuilder extends HistoryBuilder {
     return latest.position !== IDLE && (kind === 'invoke' || lacksFunction);
   }
 
-  #addById(kind: EventType, clientId: ClientId, id: CallId, time: number | null): number {
+  #addById(kind: EventType, clientId: ClientId, id: CallId, time: number | null): void {
     const { fields } = this;
     this.audit.pairedBy ??= fields.plan.callId?.name ?? null;
     const calls = this.#calls.findById(id, clientId);
@@ -90,10 +101,12 @@ export class EventsBuilder extends HistoryBuilder {
       const error = fields.error(`${subject} open invocation has the "${this.audit.pairedBy}" ${shortJson(id)}`);
       throw clientId === undefined ? this.#adviseClientField(error) : error;
     }
-    if (kind === 'invoke') return this.#addInvocation(clientId, id, this.#readFunction(), time);
     const call = calls[0] as Call;
-    if (this.#calls.removeDetached(call) && call.clientId !== undefined) this.#removeFromClient(call);
-    return this.#addCompletion(call, kind, this.#readFunction(call), time);
+    if (kind === 'invoke') this.#addInvocation(clientId, id, this.#readFunction(), time);
+    else {
+      if (this.#calls.removeDetached(call) && call.clientId !== undefined) this.#removeFromClient(call);
+      this.#addCompletion(call, kind, this.#readFunction(call), time);
+    }
   }
 
   /** A process runs one operation at a time, so an overlapping call cannot stay with its client. */
@@ -105,23 +118,24 @@ export class EventsBuilder extends HistoryBuilder {
   }
 
   /** @param previous a call that must be complete by now */
-  #addInvocation(clientId: ClientId, id: CallId | undefined, f: string, time: number | null, previous?: Call): number {
+  #addInvocation(clientId: ClientId, id: CallId | undefined, f: string, time: number | null, previous?: Call): void {
     if (previous !== undefined && previous.position !== IDLE)
       throw this.fields.error(describeUnexpectedEvent('invoke', f, previous));
     const call = this.#calls.begin(clientId, id);
-    call.position = this.operations.length;
+    call.position = this.history.length;
     call.f = f;
     call.invokedValue = this.calls.readInvokedValue(f, false);
-    this.invoke(clientId, f, call.invokedValue, this.#order.add(call.position, time, true, this.fields.line));
-    return call.position;
+    const invokedAt = this.#order.add(call.position, time, true, this.fields.line);
+    call.operation = this.invoke(clientId, f, call.invokedValue, invokedAt);
   }
 
-  #addCompletion(call: Call, type: OperationOutcome, f: string, time: number | null): number {
+  #addCompletion(call: Call, type: OperationOutcome, f: string, time: number | null): void {
     const { position } = call;
     if (position === IDLE || call.f !== f) throw this.fields.error(describeUnexpectedEvent(type, f, call));
-    this.#complete(position, type, call.invokedValue, this.#order.add(position, time, false, this.fields.line));
+    this.current = call.operation as MutableOperation;
+    this.position = position;
+    this.#complete(type, call.invokedValue, this.#order.add(position, time, false, this.fields.line));
     call.position = IDLE;
-    return position;
   }
 
   /** Suggests the unknown field that is named like a client, or else each of the first few. */
@@ -180,8 +194,8 @@ export class EventsBuilder extends HistoryBuilder {
     return operation;
   }
 
-  #complete(position: number, type: OperationOutcome, invokedValue: Json, completedAt: number): void {
-    const operation = this.operations[position] as MutableOperation;
+  #complete(type: OperationOutcome, invokedValue: Json, completedAt: number): void {
+    const { current: operation, position } = this;
     operation.completedAt = completedAt;
     this.completionLines.set(position, this.fields.line);
     this.requireSameKey(operation);
@@ -192,7 +206,7 @@ export class EventsBuilder extends HistoryBuilder {
    * A completion without its invocation. If it has no client either, all that is known of its time is that final reads
    * come last.
    */
-  #addUnpairedCompletion(clientId: ClientId, type: OperationOutcome, f: string, time: number | null): number {
+  #addUnpairedCompletion(clientId: ClientId, type: OperationOutcome, f: string, time: number | null): void {
     const { line } = this.fields;
     const invokedValue = this.calls.readInvokedValue(f, true);
     // Reject a completion that matches the open invocation of a named client. That name is probably a corrupted process
@@ -204,20 +218,19 @@ export class EventsBuilder extends HistoryBuilder {
           `process ${clientId} completes what ${shortJson(name)} invoked on ${formatLocation(this.invocationLines.at(open.position))}`,
         );
     }
-    const position = this.operations.length;
+    const position = this.history.length;
     // Returns the event's time. Without clients, operations span the times 0 to 1, and final reads 2 to 3.
     const registerEvent = (invokes: boolean): number =>
       clientId === undefined
         ? (this.isFinal() ? 2 : 0) + Number(!invokes)
         : this.#order.add(position, time, invokes, line);
     this.invoke(clientId, f, invokedValue, registerEvent(true));
-    this.#complete(position, type, invokedValue, registerEvent(false));
+    this.#complete(type, invokedValue, registerEvent(false));
     this.#isUnordered ||= clientId === undefined;
-    if (clientId === undefined) return position;
+    if (clientId === undefined) return;
     this.#unpaired.push(position);
     this.#firstIndex = Math.min(this.#firstIndex, Number(this.fields.record[FIELD.index] ?? 0));
     this.audit.assume('completions without an invocation are taken to have begun as early as possible', line);
-    return position;
   }
 
   protected readCompletion(operation: MutableOperation, type: OperationOutcome, invokedValue: Json): void {
@@ -235,15 +248,14 @@ export class EventsBuilder extends HistoryBuilder {
       throw this.createShapeError(`:${operation.f} has the value nil`, this.invocationLines.at(operation.index));
   }
 
-  order(operations: MutableOperation[], notes: string[]): FileTraits {
-    const unpaired = this.#unpaired.map((at) => operations[at] as MutableOperation);
-    const excerpt = unpaired.length > 0 && (unpaired.length < operations.length || this.#firstIndex > 1);
+  order(history: OperationColumns, notes: string[]): OrderedHistory {
+    const unpaired = this.#unpaired.map((at) => history.objects[at] as MutableOperation);
+    const excerpt = unpaired.length > 0 && (unpaired.length < history.length || this.#firstIndex > 1);
     const isUnordered = this.#isUnordered;
-    notes.push(...this.#order.reconcileTimes(operations, unpaired.length > 0));
-    backdateInvocations(unpaired, operations);
+    const operations = backdateInvocations(unpaired, this.#order.reconcileTimes(history, unpaired.length > 0, notes));
     if (excerpt) notes.push('the file seems to be an excerpt, so what the store held at its start is unknown');
     if (isUnordered) notes.push('completions have no clients and no invocations: their order is unknown');
-    return { timeless: isUnordered || this.#order.usesPositions, excerpt };
+    return { operations, timeless: isUnordered || this.#order.usesPositions, excerpt };
   }
 }
 

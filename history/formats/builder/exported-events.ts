@@ -3,14 +3,14 @@
  * fields override them.
  */
 
-import type { FileTraits } from '../../notation.ts';
+import type { OperationColumns } from '../../columns.ts';
 import type { Json, MutableOperation, OperationOutcome } from '../../operation.ts';
 import { dependsOnState, isRead } from '../../operation-names.ts';
 import { sameJson } from '../../same-json.ts';
 import { FIELD } from '../dialect/field-names.ts';
 import { isPair } from '../dialect/shapes.ts';
 import { EXPECTED_EVENT } from '../format.ts';
-import type { ClientId } from './builder.ts';
+import type { ClientId, OrderedHistory } from './builder.ts';
 import { requireConsistentResult } from './contradictions.ts';
 import { EventsBuilder } from './events.ts';
 import { errorText } from './outcomes.ts';
@@ -64,7 +64,7 @@ export class ExportedEventsBuilder extends EventsBuilder {
     // For these, the writer mixes answers and arguments in :value. An answer that equals its argument is in
     // :ordeal/result.
     if (f === 'txn' || dependsOnState(f)) return !sameJson(value, operation.value);
-    return this.echoes.observe(operation, value);
+    return this.echoes.observe(operation, value, this.position);
   }
 
   #readValueWithoutKey(key: string | null): Json | undefined {
@@ -73,8 +73,7 @@ export class ExportedEventsBuilder extends EventsBuilder {
     return key === null ? value : (value as readonly Json[])[1];
   }
 
-  override order(operations: MutableOperation[]): FileTraits {
-    this.sortByIndex(operations);
-    return { timeless: false, excerpt: false };
+  override order(history: OperationColumns): OrderedHistory {
+    return { operations: this.sortByIndex(history), timeless: false, excerpt: false };
   }
 }

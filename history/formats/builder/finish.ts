@@ -5,7 +5,7 @@
 
 import { recordedEndOf } from '../../declarations/keys-and-values.ts';
 import { formatFileTime } from '../../notation.ts';
-import type { MutableOperation, Operation } from '../../operation.ts';
+import type { Operation } from '../../operation.ts';
 import { addClientAdvice, addColumnsAdvice } from '../dialect/columns.ts';
 import { isEventDialect } from '../dialect/dialect.ts';
 import { bareName } from '../dialect/vocabulary.ts';
@@ -23,19 +23,18 @@ export function finishHistory(builder: HistoryBuilder, parseSummary: ParseSummar
   const { fields, syntax, records, clientHint } = parseSummary;
   const { audit } = builder;
   const clients = numberClients(builder);
-  const operations = builder.operations.slice();
-  for (const operation of operations) if (Number.isNaN(operation.completedAt)) operation.completedAt = null;
   const valueNotes = builder.calls.finish(parseSummary);
+  const inFileOrder = builder.history.refreshed();
   const hasJepsensTime = isEventDialect({ records }) && syntax !== 'table' && (fields.time?.[0] ?? 'time') === 'time';
   const isFromOrdealOrEtcd = /^(?:own|etcd) /.test(records);
   const inNanoseconds = builder.timeless || hasJepsensTime || isFromOrdealOrEtcd;
-  const { clock, notes } = builder.times.clock.convertToNanoseconds(operations, inNanoseconds);
-  const orderTraits = builder.order(operations, notes);
+  const { clock, notes } = builder.times.clock.convertToNanoseconds(inFileOrder, inNanoseconds);
+  const { operations, ...orderTraits } = builder.order(inFileOrder, notes);
   const locationOf = createLocationLookup(builder);
   const { overlap, reused } = checkProcessesAreSequential(operations);
   if (overlap !== null) {
-    const before = operations[overlap.earlier] as Operation;
-    const after = operations[overlap.later] as Operation;
+    const before = operations.at(overlap.earlier);
+    const after = operations.at(overlap.later);
     const formatTime = (time: number | null): string =>
       clock === undefined ? `${time}` : formatFileTime(Number(time), clock);
     const client = fields.process?.[0] ?? 'process';
@@ -77,27 +76,33 @@ export function finishHistory(builder: HistoryBuilder, parseSummary: ParseSummar
  * Named clients get the numbers above all others, and each operation without a client gets one. Returns the names by
  * number.
  */
-function numberClients({ operations, unnumbered }: HistoryBuilder): { [process: string]: string } {
+function numberClients({ history, unnumbered }: HistoryBuilder): { [process: string]: string } {
   const names: { [process: string]: string } = {};
-  let last = unnumbered.size === 0 ? 0 : operations.reduce((most, { process }) => Math.max(most, process), -1);
+  if (unnumbered.size === 0) return names;
+  let last = history
+    .refreshed()
+    .process.subarray(0, history.length)
+    .reduce((most, process) => Math.max(most, process), -1);
   for (const [name, positions] of unnumbered) {
     if (name !== undefined) names[++last] = name;
-    for (const at of positions) (operations[at] as MutableOperation).process = name === undefined ? ++last : last;
+    for (const at of positions) history.update('process', at, name === undefined ? ++last : last);
   }
   return names;
 }
 
 /** An operation's index need not be its position in the file. */
-function createLocationLookup({ operations, invocationLines }: HistoryBuilder): (index: number) => number | null {
+function createLocationLookup({ history, invocationLines }: HistoryBuilder): (index: number) => number | null {
   let positions: ReadonlyMap<number, number> | undefined;
   return (index) => {
-    if (operations[index]?.index === index) return invocationLines.at(index) ?? null;
-    positions ??= new Map(operations.map((operation, at) => [operation.index, at]));
+    if (index >= 0 && index < history.length && history.at(index).index === index)
+      return invocationLines.at(index) ?? null;
+    positions ??= new Map(history.objects.map((operation, at) => [operation.index, at]));
     return invocationLines.at(positions.get(index) ?? invocationLines.length) ?? null;
   };
 }
 
-function noteKeylessOperations({ operations, completionLines, audit }: HistoryBuilder): void {
+function noteKeylessOperations({ history, completionLines, audit }: HistoryBuilder): void {
+  const operations = history.objects;
   // A range without a key begins at the store's first key.
   const isKeyless = (call: Operation): boolean =>
     call.key === null && call.f !== 'txn' && call.outcome !== 'fail' && recordedEndOf(call) === undefined;

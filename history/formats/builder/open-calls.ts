@@ -3,7 +3,7 @@
  * is "detached" if it names no client, or if its client has gone on to another call. Only its id can then pair it.
  */
 
-import type { Json } from '../../operation.ts';
+import type { Json, MutableOperation } from '../../operation.ts';
 import type { RecordFields } from '../dialect/fields.ts';
 import type { ClientId } from './builder.ts';
 
@@ -16,6 +16,7 @@ export interface Call {
   position: number;
   f: string;
   invokedValue: Json;
+  operation: MutableOperation | undefined;
 }
 
 export const IDLE = -1;
@@ -30,6 +31,11 @@ export class OpenCalls {
   readonly latest: { [clientId: string]: Call | undefined } = Object.create(null);
   /** Clients may number their calls independently, so several calls can have one id. */
   readonly #detached = new Map<CallId, Call[]>();
+
+  get open(): Call[] {
+    const calls = [...Object.values(this.latest), ...this.#detached.values()].flat();
+    return calls.filter((call): call is Call => call !== undefined && call.position !== IDLE);
+  }
 
   /** The open calls with this id: those of one client, or of all if none is named. */
   findById(id: CallId, clientId: ClientId): Call[] {
@@ -47,7 +53,7 @@ export class OpenCalls {
       previous.id = id;
       return previous;
     }
-    const call: Call = { clientId, id, position: IDLE, f: '', invokedValue: null };
+    const call: Call = { clientId, id, position: IDLE, f: '', invokedValue: null, operation: undefined };
     const detached = clientId === undefined ? call : previous;
     if (detached?.id !== undefined) this.#detached.getOrInsert(detached.id, []).push(detached);
     if (clientId !== undefined) this.latest[clientId] = call;

@@ -7,7 +7,7 @@
  * An operation without an end time does not block the next one: its client abandoned it at an unrecorded time.
  */
 
-import { endTimeOf, type Operation } from '../../operation.ts';
+import { INFO, type OperationColumns, sortPositions } from '../../columns.ts';
 
 export interface ProcessCheck {
   /** The list positions of two overlapping operations of the same process; null if there are none. */
@@ -17,39 +17,33 @@ export interface ProcessCheck {
 }
 
 /** Accepts operations in any order. Takes linear time if they are sorted by invocation, as in nearly all files. */
-export function checkProcessesAreSequential(operations: readonly Operation[]): ProcessCheck {
-  let sorted = true;
-  for (let at = 1; at < operations.length && sorted; at++)
-    sorted = (operations[at - 1] as Operation).invokedAt <= (operations[at] as Operation).invokedAt;
-  const order = sorted ? null : operations.map((_, at) => at);
-  order?.sort((a, b) => (operations[a] as Operation).invokedAt - (operations[b] as Operation).invokedAt || a - b);
-  // By process. Lists are faster than maps for the usual small numbers, and work for all others.
-  const latest: number[] = [];
-  const retired: boolean[] = [];
+export function checkProcessesAreSequential(history: OperationColumns): ProcessCheck {
+  const { invokedAt, completedAt, outcome } = history;
+  const order = new Int32Array(history.length);
+  for (let at = 0; at < order.length; at++) order[at] = at;
+  sortPositions(order, invokedAt);
+  const latest = new Map<number, { position: number; start: number; end: number; isRetired: boolean }>();
   let reused = 0;
-  for (let i = 0; i < operations.length; i++) {
-    const at = order === null ? i : (order[i] as number);
-    const operation = operations[at] as Operation;
-    const { process, outcome } = operation;
-    const before = latest[process];
-    if (before !== undefined) {
-      if (overlaps(operations[before] as Operation, operation))
-        return { overlap: { earlier: before, later: at }, reused };
-      if (retired[process]) reused++;
+  for (let i = 0; i < order.length; i++) {
+    const position = order[i] as number;
+    const process = history.process[position] as number;
+    const start = invokedAt[position] as number;
+    const end = Number.isNaN(completedAt[position]) ? start : (completedAt[position] as number);
+    const before = latest.get(process);
+    if (before === undefined) {
+      latest.set(process, { position, start, end, isRetired: outcome[position] === INFO });
+      continue;
     }
-    if (outcome === 'info') retired[process] = true;
-    // A zero-length operation at the start time of another counts as the earlier of the two.
-    if (before === undefined || endTimeOf(operation) >= endTimeOf(operations[before] as Operation))
-      latest[process] = at;
+    // A client may invoke at the instant its previous operation completes. A zero-length operation at the start time
+    // of another counts as the earlier of the two.
+    if (start < before.end && !(end === start && start === before.start))
+      return { overlap: { earlier: before.position, later: position }, reused };
+    if (before.isRetired) reused++;
+    before.isRetired ||= outcome[position] === INFO;
+    if (end < before.end) continue;
+    before.position = position;
+    before.start = start;
+    before.end = end;
   }
   return { overlap: null, reused };
-}
-
-/**
- * Assumes that `later` was not invoked before `earlier`. A client may invoke at the instant its previous operation
- * completes.
- */
-function overlaps(earlier: Operation, later: Operation): boolean {
-  const instant = endTimeOf(later) === later.invokedAt && later.invokedAt === earlier.invokedAt;
-  return later.invokedAt < endTimeOf(earlier) && !instant;
 }

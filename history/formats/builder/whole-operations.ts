@@ -3,8 +3,8 @@
  * format is validated strictly; other tools' files may leave out what can be inferred.
  */
 
-import type { FileTraits } from '../../notation.ts';
-import { type Json, type MutableOperation, sortByInvocation } from '../../operation.ts';
+import type { OperationColumns } from '../../columns.ts';
+import type { Json, MutableOperation } from '../../operation.ts';
 import { sameJson } from '../../same-json.ts';
 import { isEtcdRequest, parseEtcdOperation } from '../dialect/etcd-reports.ts';
 import { FIELD } from '../dialect/field-names.ts';
@@ -20,16 +20,18 @@ import {
 } from '../dialect/vocabulary.ts';
 import { isHarmless } from '../doubts/missing-fields.ts';
 import { excerpt, shortJson } from '../format.ts';
-import { type ClientId, HistoryBuilder } from './builder.ts';
+import { type ClientId, HistoryBuilder, type OrderedHistory } from './builder.ts';
+import { renumberByInvocation } from './event-order.ts';
 import { errorText, readError, readStatus, readVagueStatus } from './outcomes.ts';
 
 const EXPORT_FIELDS = 'index, process, f, key, value, outcome, result, error, invokedAt, completedAt, node';
 
 export class WholeOperationsBuilder extends HistoryBuilder {
   readonly timeless = false;
+  #lastIndex = -1;
 
-  add(kind: RecordKind): number {
-    const { fields, operations } = this;
+  add(kind: RecordKind): boolean {
+    const { fields } = this;
     const { record } = fields;
     if (kind !== 'operation') throw fields.error('an event among whole operations; expected one or the other');
     const { records } = this.dialect;
@@ -45,11 +47,10 @@ export class WholeOperationsBuilder extends HistoryBuilder {
       records === 'etcd operations'
         ? this.#buildEtcdOperation(clientId, start, end)
         : this.#buildOperation(clientId, start, end);
-    // The new operation is already last in the list. By default, its index follows that of the one before it.
-    const index = record[FIELD.index] ?? (operations[operations.length - 2]?.index ?? -1) + 1;
+    const index = record[FIELD.index] ?? this.#lastIndex + 1;
     if (!Number.isSafeInteger(index)) throw fields.createFieldError(FIELD.index, 'an integer');
-    operation.index = index as number;
-    return operations.length - 1;
+    operation.index = this.#lastIndex = index as number;
+    return true;
   }
 
   #buildOperation(clientId: ClientId, start: number, end: number | null): MutableOperation {
@@ -122,13 +123,12 @@ export class WholeOperationsBuilder extends HistoryBuilder {
     return Object.assign(this.addOperation(clientId, f, null, value, start), reported, { error: errorText(error) });
   }
 
-  order(operations: MutableOperation[]): FileTraits {
-    this.sortByIndex(operations);
+  order(history: OperationColumns): OrderedHistory {
+    const sorted = this.sortByIndex(history);
     // The isolation check numbers transactions by their invocations, but a file may list them in any order.
-    const areTransactions = operations.every(
+    const areTransactions = sorted.representatives.every(
       ({ f, value }) => f === 'txn' && (isStepList(value) || sameJson(value, [])),
     );
-    if (areTransactions) sortByInvocation(operations);
-    return { timeless: false, excerpt: false };
+    return { operations: areTransactions ? renumberByInvocation(sorted) : sorted, timeless: false, excerpt: false };
   }
 }

@@ -3,6 +3,7 @@
  * A verdict without that field would be meaningless.
  */
 
+import type { OperationColumns } from '../../columns.ts';
 import type { Json, Operation } from '../../operation.ts';
 import { isRead, putsValue, returnsFoundValue } from '../../operation-names.ts';
 import { addColumnsAdvice } from '../dialect/columns.ts';
@@ -24,11 +25,12 @@ const hasNoData = ({ value, result }: Operation): boolean =>
 /** Throws HistoryError. A field that `--columns` names, even as `none`, is not looked for. */
 export function requireNoMissingField(
   unread: readonly UnreadField[],
-  operations: readonly Operation[],
+  history: OperationColumns,
   columns: Columns,
 ): void {
   const fields = unread.filter(({ name }) => !isHarmless(name));
   if (fields.length === 0) return;
+  const operations = history.objects;
   /** The fields that these calls fill, if all of the calls lack something. Those that only they fill come first. */
   const findFillers = (isCall: (operation: Operation) => boolean, lacks = hasNoData): UnreadField[] => {
     const calls = findPositions(operations, isCall);

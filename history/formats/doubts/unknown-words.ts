@@ -99,7 +99,7 @@ export function requireNoUnknownWords(unread: UnreadData, { marks, ignored }: Co
     fields
       .values()
       .filter((field) => !isOrdinary(field))
-      .map((field) => findOddWord(field, operations, marksOf(field.name)))
+      .map((field) => findOddWord(field, operations.objects, marksOf(field.name)))
       .find((found) => found !== undefined);
   if (doubt === undefined) return;
   const { field, value, word, f, position } = doubt;

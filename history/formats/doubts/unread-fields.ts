@@ -3,6 +3,7 @@
  * read, missing-fields.ts and unknown-words.ts refuse it if such a field may hold data or an outcome.
  */
 
+import { OperationColumns } from '../../columns.ts';
 import type { Json, Operation } from '../../operation.ts';
 import type { RecordFields } from '../dialect/fields.ts';
 import type { Location } from '../location.ts';
@@ -19,7 +20,7 @@ export interface UnreadField {
 
 /** What the reader did not understand, by the positions in `operations`. */
 export interface UnreadData {
-  readonly operations: readonly Operation[];
+  readonly operations: OperationColumns;
   readonly fields: readonly UnreadField[];
   readonly errors: readonly UnknownError[];
   locationAt(position: number): { readonly line: Location; readonly file?: string };
@@ -177,13 +178,13 @@ export function joinUnread(files: readonly (UnreadData & { readonly file: string
   const joinField = (name: string): UnreadField => {
     const inParts = parts.map(({ fields }) => fields.find((field) => field.name === name));
     const values = (when: 'atInvocation' | 'atCompletion') =>
-      parts.flatMap(({ operations }, part) => operations.map((_, at) => inParts[part]?.[when][at]));
+      parts.flatMap(({ operations }, part) => operations.objects.map((_, at) => inParts[part]?.[when][at]));
     const atCompletion = values('atCompletion');
     const isOnWholeOperations = inParts.some((field) => field && field.atInvocation === field.atCompletion);
     return { name, atInvocation: isOnWholeOperations ? atCompletion : values('atInvocation'), atCompletion };
   };
   return {
-    operations: parts.flatMap(({ operations }) => operations),
+    operations: OperationColumns.of(parts.flatMap(({ operations }) => operations.objects)),
     fields: [...new Set(parts.flatMap(({ fields }) => fields.map(({ name }) => name)))].map(joinField),
     errors: parts.flatMap(({ errors, start }) => errors.map((one) => ({ ...one, position: start + one.position }))),
     locationAt(position) {

@@ -1,5 +1,6 @@
 import { Readable } from 'node:stream';
 import { expect, test } from 'vitest';
+import { OperationColumns } from '../../../history/columns.ts';
 import { joinHistories, type NamedHistory } from '../../../history/files/join-histories.ts';
 import { readRawHistory } from '../../../history/files/read-history.ts';
 import { describeLocation } from '../../../history/formats/file-history.ts';
@@ -10,7 +11,7 @@ const MICROSECONDS: FileClock = { style: 'number', zero: '0', unitNs: 1000, zone
 
 const file = (name: string, invokedAt: number, fields: Partial<NamedHistory> = {}): NamedHistory => ({
   path: `run/${name}.csv`,
-  operations: [operation({ invokedAt, completedAt: invokedAt + 5 })],
+  operations: OperationColumns.of([operation({ invokedAt, completedAt: invokedAt + 5 })]),
   format: 'table',
   functions: new Map(),
   notes: [],
@@ -33,11 +34,11 @@ test('operations are ordered on the earliest clock that has a unit, and keep the
     file('x/a', 0, { notation: { clock: { ...MICROSECONDS, zero: '9000', zoneMinutes: 60 } } }),
     file('b', 0, {
       notation: { clock: { ...MICROSECONDS, zero: '1000' } },
-      operations: [operation({ completedAt: null })],
+      operations: OperationColumns.of([operation({ completedAt: null })]),
     }),
     file('c', 2, { notation: { clock: { ...MICROSECONDS, unitNs: null } } }),
   ]);
-  expect(run.operations.map((one) => ({ ...one, place: describeLocation(one.index, run) }))).toMatchObject([
+  expect(run.operations.objects.map((one) => ({ ...one, place: describeLocation(one.index, run) }))).toMatchObject([
     { invokedAt: 0, completedAt: null, place: 'line 2 of b.csv' },
     { invokedAt: 1000, completedAt: 6000, place: 'line 2 of c.csv' },
     { invokedAt: 8000, completedAt: 8005, place: 'line 2 of x/a.csv' },
@@ -51,7 +52,9 @@ test.each([
   [{ clock: { ...MICROSECONDS, zero: '1700000000000000000' } }, "can't be compared"],
 ] as const)('a file with %j is refused beside plain numbers, unless it is empty', (notation, message) => {
   expect(() => joinHistories([file('a', 0), file('b', 0, { notation })])).toThrow(message);
-  expect(joinHistories([file('a', 0), file('b', 0, { notation, operations: [] })]).operations).toHaveLength(1);
+  expect(
+    joinHistories([file('a', 0), file('b', 0, { notation, operations: OperationColumns.of([]) })]).operations,
+  ).toHaveLength(1);
 });
 
 test.each([
@@ -61,7 +64,7 @@ test.each([
   { start: 5, notation: { anonymous: true }, clients: ['0', 'b'], notes: [] },
 ])('a name is one client unless its operations overlap: $clients', ({ start, notation, clients, notes }) => {
   const run = joinHistories([file('a', 0), file('b', start, { notation })]);
-  expect(run.operations.map(({ process }) => run.notation?.clients?.[process])).toEqual(clients);
+  expect(run.operations.objects.map(({ process }) => run.notation?.clients?.[process])).toEqual(clients);
   expect(run.notes.slice(1)).toEqual(notes.map((note) => expect.stringContaining(note)));
 });
 

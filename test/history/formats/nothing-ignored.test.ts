@@ -3,6 +3,7 @@
 import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { judge } from '../../../checker/judge.ts';
+import { OperationColumns } from '../../../history/columns.ts';
 import { checkProcessesAreSequential } from '../../../history/formats/builder/sequential-processes.ts';
 import { writeJepsenEdn } from '../../../history/formats/writers/jepsen-edn.ts';
 import { writeNdjson } from '../../../history/formats/writers/ndjson.ts';
@@ -116,7 +117,7 @@ test('two operations of one process overlap exactly if they share more than an i
       const operations = list.map(({ process, invokedAt, length }, index) =>
         operation({ index, process, invokedAt, completedAt: length === null ? null : invokedAt + length }),
       );
-      const { overlap } = checkProcessesAreSequential(operations);
+      const { overlap } = checkProcessesAreSequential(OperationColumns.of(operations));
       const expected = operations.some((a) => operations.some((b) => a !== b && shareTime(a, b)));
       expect(overlap !== null).toBe(expected);
       if (overlap === null) seen.none++;

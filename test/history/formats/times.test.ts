@@ -1,4 +1,5 @@
 import { expect, test } from 'vitest';
+import { OperationColumns } from '../../../history/columns.ts';
 import { checkProcessesAreSequential } from '../../../history/formats/builder/sequential-processes.ts';
 import { operation, readText } from './text.ts';
 
@@ -88,5 +89,5 @@ test("a lone completion begins after its client's previous one, and a final read
 
 test('an operation without length does not hide an overlap', () => {
   const operations = [{ completedAt: 9 }, { completedAt: 0 }, { invokedAt: 3 }].map(operation);
-  expect(checkProcessesAreSequential(operations).overlap).toEqual({ earlier: 0, later: 2 });
+  expect(checkProcessesAreSequential(OperationColumns.of(operations)).overlap).toEqual({ earlier: 0, later: 2 });
 });

@@ -3,8 +3,9 @@
  * file, `convertToNanoseconds` infers the unit of plain numbers and rescales all operations.
  */
 
+import type { OperationColumns } from '../../../columns.ts';
 import type { FileClock } from '../../../notation.ts';
-import type { Json, MutableOperation } from '../../../operation.ts';
+import type { Json } from '../../../operation.ts';
 import { HistoryError } from '../../format.ts';
 import { NS_PER_UNIT, parseDurationNs } from './units.ts';
 
@@ -117,20 +118,23 @@ export class TimeParser {
    * @param isNanoseconds whether the format counts plain numbers in nanoseconds, unless they are evidently Unix times
    */
   convertToNanoseconds(
-    operations: readonly MutableOperation[],
+    operations: OperationColumns,
     isNanoseconds: boolean,
   ): { readonly clock?: FileClock; readonly notes: string[] } {
     const base = BigInt(this.#base?.text ?? 0);
     const isUnitless = this.#unitNs === undefined && this.#zoneMinutes === undefined;
     if (operations.length === 0) return { notes: [] };
+    const starts = operations.invokedAt.subarray(0, operations.length);
+    const ends = operations.completedAt;
     // Only the times beyond 2^53 were made relative, so those just below it would now seem the later ones.
-    if (base > 0n && base < 2n ** 54n && operations.some(({ invokedAt }) => invokedAt > 2 ** 52))
+    if (base > 0n && base < 2n ** 54n && starts.some((start) => start > 2 ** 52))
       throw new HistoryError('some times are below 2^53 and others above; subtract the first time from all', null);
-    const first = operations.reduce((least, { invokedAt }) => Math.min(least, invokedAt), Infinity);
-    const last = operations.reduce(
-      (most, { invokedAt, completedAt }) => Math.max(most, completedAt ?? invokedAt),
-      first,
-    );
+    let first = Infinity;
+    let last = -Infinity;
+    for (let at = 0; at < starts.length; at++) {
+      first = Math.min(first, starts[at] as number);
+      last = Math.max(last, first, (Number.isNaN(ends[at]) ? starts[at] : ends[at]) as number);
+    }
     // Times with a named unit are in nanoseconds already. For plain numbers, guess: a Unix time by its size
     // (1700000000000 is in milliseconds), or else seconds if there are fractions. Other numbers are not scaled.
     const epochUnit = isUnitless ? inferEpochUnit(Number(base) + first, last - first) : undefined;
@@ -147,9 +151,9 @@ export class TimeParser {
     const precisionNs = epochUnit !== undefined && scale > 1e3 ? 1e3 : 1;
     const convert = (time: number): number => Math.round(((time - origin) * scale) / precisionNs) * precisionNs;
     if (origin !== 0 || scale !== 1)
-      for (const operation of operations) {
-        operation.invokedAt = convert(operation.invokedAt);
-        if (operation.completedAt !== null) operation.completedAt = convert(operation.completedAt);
+      for (let at = 0; at < starts.length; at++) {
+        operations.update('invokedAt', at, convert(starts[at] as number));
+        if (!Number.isNaN(ends[at])) operations.update('completedAt', at, convert(ends[at] as number));
       }
     const style = this.#zoneMinutes === undefined ? 'number' : 'time';
     const unitNs = style === 'time' ? 1e9 : (guessedUnit ?? this.#unitNs ?? (isNanoseconds ? 1 : null));
