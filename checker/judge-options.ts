@@ -48,6 +48,8 @@ export interface JudgeOptions {
   readonly clockFaults?: readonly ClockFault[];
   /** The history ends before its final reads were over, so nothing is concluded from what is missing. */
   readonly cutShort?: true;
+  /** The history has no times, so a weak consistency model may explain a read by a write that stands after it. */
+  readonly timeless?: true;
   /** How long the trial retried its final reads while data was missing. */
   readonly waitedMs?: number;
   /** The history contains Jepsen's `drain` of a queue, even if no dequeue reports the queue as empty. */
@@ -70,8 +72,8 @@ export interface JudgeOptions {
 export function toStoredJudging({ model = 'auto', ...options }: JudgeOptions): Judging {
   const { expect, initial, initialOfFormat, nilReads, total, negativeBalances, timeMs, memoryBytes } = options;
   const modelFields = typeof model === 'string' ? { model } : { model: model.name, workload: model.workload };
-  const { cutShort, waitedMs, holdMs, clockFaults } = options;
+  const { cutShort, waitedMs, holdMs, clockFaults, timeless } = options;
   const settings = { expect, initial, initialOfFormat, nilReads, total, negativeBalances, cutShort, waitedMs };
-  const all = { ...modelFields, ...settings, holdMs, clockFaults, timeMs, memoryBytes };
+  const all = { ...modelFields, ...settings, holdMs, clockFaults, timeless, timeMs, memoryBytes };
   return Object.fromEntries(Object.entries(all).filter(([, value]) => value !== undefined)) as Judging;
 }

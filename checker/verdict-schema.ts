@@ -43,6 +43,7 @@ export const judgingSchema = z.object({
     z.object({ from: z.number(), to: z.number().exactOptional(), gainMs: z.number().min(0).exactOptional() }),
   ).exactOptional(),
   cutShort: z.literal(true).exactOptional(),
+  timeless: z.literal(true).exactOptional(),
   /** Whether answers beyond those that the model declares were looked at. Absent if there are none, and for trials. */
   everyAnswer: z.boolean().exactOptional(),
   waitedMs: z.number().exactOptional(),
@@ -61,6 +62,7 @@ export const exportedJudgingSchema = judgingSchema
     holdMs: true,
     clockFaults: true,
     cutShort: true,
+    timeless: true,
     everyAnswer: true,
   })
   .extend({ model: z.string().exactOptional() })

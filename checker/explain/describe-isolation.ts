@@ -361,6 +361,8 @@ class ExampleDescriber {
         return `${who} saw ${other} to ${keyName}, although that transaction failed`;
       case 'dirty-update':
         return `${who} ${this.isAppend(first) ? 'appended' : 'wrote'} ${shortJson(value)} to ${keyName} on top of ${other}, although that transaction failed${third === undefined ? '' : `, as ${this.nameOf(third.transaction)} read`}`;
+      case 'premature-read':
+        return `${who} saw ${other} to ${keyName}, but that transaction began only afterwards`;
       case 'G1b':
         return `${who} saw ${other} to ${keyName}, but not what the same transaction wrote there later`;
       case 'future-read':

@@ -16,11 +16,22 @@ import type { Judging } from '../verdict.ts';
  * none. It never names a user's model, because a history must not load code.
  */
 export function buildExportedJudging(judging: Judging, operations: readonly Operation[]): Json {
-  const { model, expect, nilReads, total, negativeBalances, holdMs, clockFaults, cutShort } = judging;
+  const { model, expect, nilReads, total, negativeBalances, holdMs, clockFaults, cutShort, timeless } = judging;
   if (!isBuiltInModel(model)) return cutShort ? { cutShort } : null;
   const initial = judging.initial ?? judging.initialOfFormat;
   const everyAnswer = judging.everyAnswer || undefined;
-  const all = { expect, initial, nilReads, total, negativeBalances, holdMs, clockFaults, cutShort, everyAnswer };
+  const all = {
+    expect,
+    initial,
+    nilReads,
+    total,
+    negativeBalances,
+    holdMs,
+    clockFaults,
+    cutShort,
+    timeless,
+    everyAnswer,
+  };
   const settings = Object.entries(all).filter((entry): entry is [string, Json & {}] => entry[1] !== undefined);
   if (settings.length === 0 && (model === 'auto' || needsNoJudging(model, operations))) return null;
   return { model, ...Object.fromEntries(settings) };
@@ -39,7 +50,7 @@ function needsNoJudging(model: string, operations: readonly Operation[]): boolea
 
 /**
  * Fills in unset options from the exported ones. If the user chose another model, only facts about the run apply: that
- * its final reads did not finish (`cutShort`), and its clock faults.
+ * its final reads did not finish (`cutShort`), its clock faults, and that it had no times.
  */
 export async function applyExportedJudging<T extends JudgeOptions>(
   options: T,
@@ -55,8 +66,13 @@ export async function applyExportedJudging<T extends JudgeOptions>(
   }
   const explicit = Object.fromEntries(Object.entries(options).filter(([, value]) => value !== undefined)) as T;
   const { model = 'auto' } = options;
-  const { cutShort, clockFaults } = data;
+  const { cutShort, clockFaults, timeless } = data;
   if (model !== 'auto' && model !== data.model)
-    return { ...(cutShort && { cutShort }), ...(clockFaults && { clockFaults }), ...explicit };
+    return {
+      ...(cutShort && { cutShort }),
+      ...(clockFaults && { clockFaults }),
+      ...(timeless && { timeless }),
+      ...explicit,
+    };
   return { everyAnswer: false, ...data, ...explicit, model: data.model ?? model };
 }

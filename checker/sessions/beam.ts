@@ -62,7 +62,7 @@ export function beamSearch(
     for (const parent of beam) {
       moveTo(parent);
       const allowed = [...prefix.ready].filter((step) => prefix.allows(step)).sort((a, b) => a.id - b.id);
-      for (const choice of allowed.filter((step, at) => !areInterchangeable(step, allowed[at - 1]))) {
+      for (const choice of allowed.filter((step, at) => !areInterchangeable(step, allowed[at - 1], prefix.deadline))) {
         if (!limits.spend(1) || limits.interrupted()) return null;
         prefix.extend(choice);
         const isComplete = prefix.firstPendingId === prefix.requiredCount;

@@ -4,7 +4,7 @@
  * heuristic: decide.ts looks for a real contradiction around these suspects, which may lie far apart in time.
  */
 
-import { type EncodedHistory, isRequired, NO_VALUE, type OrderStep } from './steps.ts';
+import { type EncodedHistory, hasBegunFor, isRequired, NO_VALUE, type OrderStep } from './steps.ts';
 
 /** How many of the first remaining steps are tried as the start of a cycle. */
 const STARTS_MAX = 8;
@@ -18,7 +18,8 @@ interface WaitPath {
 }
 
 /**
- * Returns a read whose value no remaining step writes, or else the steps of a cycle, or else the first remaining step.
+ * Returns a read whose value no remaining step writes in time, or else the steps of a cycle, or else the first
+ * remaining step.
  * @param order the steps that were ordered when the search got stuck
  */
 export function findSuspects(
@@ -34,8 +35,11 @@ export function findSuspects(
 
   const currentValueOf = (key: number): number => lastWrites.get(key)?.writes ?? initial[key]!;
   const readWithoutWriter = remaining.find(
-    ({ key, reads }) =>
-      readers.has(reads) && reads !== NO_VALUE && reads !== currentValueOf(key) && !writers.has(reads),
+    (read) =>
+      isRequired(read) &&
+      read.reads !== NO_VALUE &&
+      read.reads !== currentValueOf(read.key) &&
+      !writers.get(read.reads)?.some((write) => hasBegunFor(write, read)),
   );
   if (readWithoutWriter !== undefined) return [readWithoutWriter];
 

@@ -55,7 +55,7 @@ export function explainViolation(
   const hasAllWriters =
     !spansKeys && [...members].every((member) => writersFor(member).every((write) => members.has(write)));
   const failed = registers.failed.filter((operation) => operation.key === key);
-  const versions = hasAllWriters ? buildVersions([...operations, ...failed], initialOf(key)) : null;
+  const versions = hasAllWriters ? buildVersions([...operations, ...failed], initialOf(key), registers.hasClock) : null;
   const [versionOrderFinding] =
     versions === null || consistency === 'sequential-across-keys'
       ? []

@@ -8,7 +8,7 @@
  * and all counters and the hash are updated incrementally.
  */
 
-import { type EncodedHistory, isRequired, NO_VALUE, type OrderStep } from './steps.ts';
+import { type EncodedHistory, hasBegunFor, isRequired, NO_VALUE, type OrderStep } from './steps.ts';
 
 /** States are told apart by a hash of this many 32-bit words. */
 export const HASH_WORDS = 4;
@@ -26,11 +26,13 @@ export class OrderPrefix {
   firstPendingId = 0;
   readonly requiredCount: number;
   readonly #isExact: boolean;
+  readonly #hasClock: boolean;
   readonly #steps: readonly OrderStep[];
-  /** The current value of each key. */
-  readonly #values: number[];
-  /** For undoing: the value that the key held before the step at each position of the order. */
-  readonly #previousValues: number[] = [];
+  readonly #initial: readonly number[];
+  /** The step that wrote each key's current value; null for the initial one. */
+  readonly #lastWrites: (OrderStep | null)[];
+  /** For undoing: the key's last write before the step at each position of the order. */
+  readonly #previousWrites: (OrderStep | null)[] = [];
   /** This and the next three arrays are indexed by step id. */
   readonly #isDone: Uint8Array;
   /**
@@ -47,14 +49,16 @@ export class OrderPrefix {
   readonly #readyReaders: (Set<OrderStep> | undefined)[];
 
   /**
-   * Unless `isExact`, states that differ only in the optional steps that they used have one hash. That can hide a
-   * solution.
+   * Unless `isExact`, states that differ only in the optional steps that they used, or in who wrote a value, have one
+   * hash. That can hide a solution.
    */
-  constructor(steps: readonly OrderStep[], { initial, valueCount }: EncodedHistory, isExact: boolean) {
+  constructor(steps: readonly OrderStep[], { initial, valueCount, hasClock }: EncodedHistory, isExact: boolean) {
     this.#isExact = isExact;
     this.#steps = steps;
     this.requiredCount = steps.filter(isRequired).length;
-    this.#values = [...initial];
+    this.#hasClock = hasClock;
+    this.#initial = initial;
+    this.#lastWrites = initial.map(() => null);
     this.#isDone = new Uint8Array(steps.length);
     this.#endsSpares = new Uint8Array(steps.length);
     this.#pendingPredecessors = Uint8Array.from(steps, ({ predecessors }) => predecessors.length);
@@ -72,6 +76,11 @@ export class OrderPrefix {
     for (const step of steps) if (this.#canAppendEagerly(step)) this.extend(step);
   }
 
+  /** A write that has begun by this time can explain any read that is left. */
+  get deadline(): number {
+    return this.#steps[this.firstPendingId]?.deadline ?? Infinity;
+  }
+
   /**
    * Adds the step, and every read that then finds its value: a read changes nothing, so it gains nothing by waiting.
    */
@@ -80,8 +89,9 @@ export class OrderPrefix {
     for (const step of queue) {
       if (this.#isDone[step.id] === 1) continue;
       this.order.push(step);
-      this.#previousValues.push(this.#values[step.key]!);
-      this.#setDone(step, true, step.writes === NO_VALUE ? step.reads : step.writes);
+      const lastWrite = this.#lastWrites[step.key] ?? null;
+      this.#previousWrites.push(lastWrite);
+      this.#setDone(step, true, step.writes === NO_VALUE ? lastWrite : step);
       for (const next of this.#successors[step.id]!) if (this.#canAppendEagerly(next)) queue.push(next);
       if (step.writes !== NO_VALUE)
         for (const read of this.#readyReaders[step.writes] ?? []) if (this.#canAppendEagerly(read)) queue.push(read);
@@ -92,7 +102,7 @@ export class OrderPrefix {
   truncate(length: number): void {
     while (this.order.length > length) {
       const step = this.order.pop()!;
-      this.#setDone(step, false, this.#previousValues.pop()!);
+      this.#setDone(step, false, this.#previousWrites.pop() ?? null);
       this.firstPendingId = Math.min(this.firstPendingId, step.id);
     }
   }
@@ -100,11 +110,13 @@ export class OrderPrefix {
   /** Whether a ready step is possible, and worth trying. */
   allows(step: OrderStep): boolean {
     const { reads, writes, mustPrecede } = step;
-    const value = this.#values[step.key]!;
-    if (reads !== NO_VALUE && reads !== value) return false;
+    const value = this.#valueOf(step.key);
+    if (reads !== NO_VALUE && !this.#findsValue(step)) return false;
     if (writes !== NO_VALUE && writes !== value && this.#wouldStrandRead(value, step)) return false;
     if (isRequired(step)) return true;
-    if (writes === value) return false;
+    // Writing the same value again helps only a read that ended before the last write began.
+    const writtenAt = this.#lastWrites[step.key]?.operation.invokedAt ?? -Infinity;
+    if (writes === value && writtenAt <= Math.max(this.deadline, step.operation.invokedAt)) return false;
     // An optional write is put off until a read of its value is ready, unless it has to precede some step.
     if (mustPrecede === null) return (this.#readyReaders[writes]?.size ?? 0) > 0;
     return this.#isDone[mustPrecede.id] === 0 && this.#readers[writes]! > 0;
@@ -113,18 +125,26 @@ export class OrderPrefix {
   /** Whether taking this allowed step next preserves a solution, if there is one. The search then tries no other. */
   isSafe(step: OrderStep): boolean {
     if (!isRequired(step) || this.#endsSpares[step.id] === 1) return false;
-    const value = this.#values[step.key]!;
+    const value = this.#valueOf(step.key);
     // A compare-and-set is safe if it is the last reader of a value that nobody writes again.
     if (step.reads !== NO_VALUE) return this.#readers[value] === 1 && this.#writers[value] === 0;
     // A write is safe if nobody needs the old value, and all readers of the new one can follow at once.
     const waiting = this.#readyReaders[step.writes];
     if (this.#readers[value] !== 0 || this.#readers[step.writes] !== (waiting?.size ?? 0)) return false;
-    return [...(waiting ?? [])].every((read) => this.#isEagerRead(read));
+    return [...(waiting ?? [])].every((read) => this.#isEagerRead(read) && hasBegunFor(step, read));
   }
 
   /** Whether the step must read a value that its key does not hold, and that no step is left to write. */
   lacksWriter(step: OrderStep): boolean {
-    return isRequired(step) && this.#writers[step.reads] === 0 && this.#values[step.key] !== step.reads;
+    return isRequired(step) && this.#writers[step.reads] === 0 && this.#valueOf(step.key) !== step.reads;
+  }
+
+  #valueOf(key: number): number {
+    return this.#lastWrites[key]?.writes ?? this.#initial[key]!;
+  }
+
+  #findsValue(read: OrderStep): boolean {
+    return this.#valueOf(read.key) === read.reads && hasBegunFor(this.#lastWrites[read.key] ?? null, read);
   }
 
   /** Whether replacing the value would leave a read of it that nothing can explain. */
@@ -138,13 +158,13 @@ export class OrderPrefix {
   }
 
   #canAppendEagerly(step: OrderStep): boolean {
-    return this.#isEagerRead(step) && this.#pendingPredecessors[step.id] === 0 && this.#values[step.key] === step.reads;
+    return this.#isEagerRead(step) && this.#pendingPredecessors[step.id] === 0 && this.#findsValue(step);
   }
 
-  /** Applies or undoes a step, and sets its key to `value`. */
-  #setDone(step: OrderStep, isDone: boolean, value: number): void {
+  /** Applies or undoes a step, and sets its key's last write. */
+  #setDone(step: OrderStep, isDone: boolean, lastWrite: OrderStep | null): void {
     this.#toggleValueInHash(step.key);
-    this.#values[step.key] = value;
+    this.#lastWrites[step.key] = lastWrite;
     if (step.occurs !== 'any number of times') {
       this.#isDone[step.id] = Number(isDone);
       if (this.#isExact || isRequired(step)) this.#toggleInHash(step.id);
@@ -175,8 +195,10 @@ export class OrderPrefix {
 
   /** All values that nobody reads any more count as the same. */
   #toggleValueInHash(key: number): void {
-    const value = this.#values[key]!;
-    if (this.#readers[value]! > 0) this.#toggleInHash(this.#steps.length + value);
+    const value = this.#valueOf(key);
+    if (this.#readers[value] === 0) return;
+    const write = this.#isExact && this.#hasClock ? this.#lastWrites[key] : null;
+    this.#toggleInHash(this.#steps.length + (write ? this.#readers.length + write.id : value));
   }
 
   /** XORs an item's pseudo-random bits, mixed by MurmurHash3's finalizer, into the hash. A second call undoes it. */

@@ -4,19 +4,27 @@
  * order.
  */
 
-import { type EncodedHistory, isRequired, NO_VALUE, type OrderStep } from './steps.ts';
+import { type EncodedHistory, hasBegunFor, isRequired, NO_VALUE, type OrderStep } from './steps.ts';
 
 const STATES_MAX = 20_000;
 
-const canOccur = (step: OrderStep, done: ReadonlySet<OrderStep>, values: readonly number[]): boolean =>
+/** By key, the step that wrote last; null before the first. */
+type LastWrites = (OrderStep | null)[];
+
+const canOccur = (
+  step: OrderStep,
+  done: ReadonlySet<OrderStep>,
+  last: OrderStep | null,
+  initial: readonly number[],
+): boolean =>
   !done.has(step) &&
   step.predecessors.every((earlier) => done.has(earlier)) &&
   (step.mustPrecede === null || !done.has(step.mustPrecede)) &&
-  (step.reads === NO_VALUE || step.reads === values[step.key]);
+  (step.reads === NO_VALUE || (step.reads === (last?.writes ?? initial[step.key]) && hasBegunFor(last, step)));
 
-function applyStep(step: OrderStep, done: Set<OrderStep>, values: number[]): void {
+function applyStep(step: OrderStep, done: Set<OrderStep>, lastWrites: LastWrites): void {
   if (step.occurs !== 'any number of times') done.add(step);
-  if (step.writes !== NO_VALUE) values[step.key] = step.writes;
+  if (step.writes !== NO_VALUE) lastWrites[step.key] = step;
 }
 
 export function isLegalOrder(
@@ -25,10 +33,10 @@ export function isLegalOrder(
   { initial }: EncodedHistory,
 ): boolean {
   const done = new Set<OrderStep>();
-  const values = [...initial];
+  const lastWrites: LastWrites = [];
   for (const step of order) {
-    if (!canOccur(step, done, values)) return false;
-    applyStep(step, done, values);
+    if (!canOccur(step, done, lastWrites[step.key] ?? null, initial)) return false;
+    applyStep(step, done, lastWrites);
   }
   return steps.every((step) => done.has(step) || !isRequired(step));
 }
@@ -37,16 +45,20 @@ export function isLegalOrder(
 export function hasOrderByEnumeration(steps: readonly OrderStep[], { initial }: EncodedHistory): boolean | null {
   const required = steps.filter(isRequired);
   const keys = [...new Set(steps.map(({ key }) => key))];
-  const states = new Map([['', { done: new Set<OrderStep>(), values: initial }]]);
+  const states = new Map([['', { done: new Set<OrderStep>(), lastWrites: [] as LastWrites }]]);
   // A breadth-first search: the loop also visits the states that it adds.
   for (const state of states.values()) {
     if (required.every((step) => state.done.has(step))) return true;
     if (states.size > STATES_MAX) return null;
-    for (const step of steps.filter((candidate) => canOccur(candidate, state.done, state.values))) {
+    for (const step of steps) {
+      if (!canOccur(step, state.done, state.lastWrites[step.key] ?? null, initial)) continue;
       const done = new Set(state.done);
-      const values = [...state.values];
-      applyStep(step, done, values);
-      states.set(`${[...done].map(({ id }) => id).sort()} ${keys.map((key) => values[key])}`, { done, values });
+      const lastWrites = [...state.lastWrites];
+      applyStep(step, done, lastWrites);
+      states.set(`${[...done].map(({ id }) => id).sort()} ${keys.map((key) => lastWrites[key]?.id)}`, {
+        done,
+        lastWrites,
+      });
     }
   }
   return false;

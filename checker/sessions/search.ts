@@ -109,7 +109,7 @@ function chooseNextStep(
     if (overtakesTooMany || isDelayedTooLong) continue;
     if (!prefix.allows(step)) continue;
     if (prefix.isSafe(step)) return step;
-    if (step.id < (next?.id ?? EXHAUSTED) && !areInterchangeable(step, tried)) next = step;
+    if (step.id < (next?.id ?? EXHAUSTED) && !areInterchangeable(step, tried, prefix.deadline)) next = step;
   }
   return next;
 }

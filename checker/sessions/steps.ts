@@ -1,9 +1,9 @@
 /**
  * Reduces every weak consistency model of registers to one problem for the search: order the steps (reads and writes)
- * so that each comes after its predecessors, and each read finds the value that was written last. The models differ in
- * a step's predecessors. Under sequential consistency, that is the session's previous operation. Otherwise a write
- * follows the session's previous write, and a read follows its previous write (read-your-writes) or read (monotonic
- * reads); a compare-and-set is then split into two steps.
+ * so that each comes after its predecessors, and each read finds the value that was written last, by a write that began
+ * before the read ended. The models differ in a step's predecessors. Under sequential consistency, that is the
+ * session's previous operation. Otherwise a write follows the session's previous write, and a read follows its previous
+ * write (read-your-writes) or read (monotonic reads); a compare-and-set is then split into two steps.
  *
  * These are the constraints of version-order.ts, for histories in which a value does not identify its write.
  */
@@ -11,7 +11,7 @@
 import type { Json, Operation } from '../../history/operation.ts';
 import type { WeakConsistency } from '../expectations.ts';
 import { toMapKey } from '../explain/detection.ts';
-import { hadNoEffect, type InitialValueLookup, valueRead, valueWritten } from './versions.ts';
+import { hadNoEffect, type InitialValueLookup, readDeadlineOf, valueRead, valueWritten } from './versions.ts';
 
 /** In place of a value: nothing is read, or nothing is written. */
 export const NO_VALUE = -1;
@@ -24,6 +24,8 @@ export interface EncodedOperation {
   readonly key: number;
   readonly reads: number;
   readonly writes: number;
+  /** The time by which the write that it reads from must have begun. */
+  readonly deadline: number;
 }
 
 export interface EncodedHistory {
@@ -33,6 +35,7 @@ export interface EncodedHistory {
   /** The initial value of each key. */
   readonly initial: readonly number[];
   readonly valueCount: number;
+  readonly hasClock: boolean;
 }
 
 export interface OrderStep extends EncodedOperation {
@@ -48,7 +51,11 @@ export interface OrderStep extends EncodedOperation {
   mustPrecede: OrderStep | null;
 }
 
-export function encodeHistory(operations: readonly Operation[], initialOf: InitialValueLookup): EncodedHistory {
+export function encodeHistory(
+  operations: readonly Operation[],
+  initialOf: InitialValueLookup,
+  hasClock: boolean,
+): EncodedHistory {
   const keys = new Map<string | null, { readonly key: number; readonly values: Map<Json, number> }>();
   const initial: number[] = [];
   let valueCount = 0;
@@ -63,7 +70,14 @@ export function encodeHistory(operations: readonly Operation[], initialOf: Initi
       if (!values.has(toMapKey(value))) values.set(toMapKey(value), valueCount++);
       return values.get(toMapKey(value))!;
     };
-    return { operation, key, reads: numberOf(valueRead(operation)), writes: numberOf(valueWritten(operation)) };
+    const deadline = readDeadlineOf(operation, hasClock);
+    return {
+      operation,
+      key,
+      reads: numberOf(valueRead(operation)),
+      writes: numberOf(valueWritten(operation)),
+      deadline,
+    };
   };
   // An indeterminate write may have taken effect, but an indeterminate read shows nothing.
   const all = operations
@@ -72,13 +86,11 @@ export function encodeHistory(operations: readonly Operation[], initialOf: Initi
     )
     .sort((a, b) => a.invokedAt - b.invokedAt || a.index - b.index)
     .map(encode);
-  return { all, failed: operations.filter(hadNoEffect), initial, valueCount };
+  return { all, failed: operations.filter(hadNoEffect), initial, valueCount, hasClock };
 }
 
 interface Session {
   lastRead?: OrderStep;
-  /** For each value, the latest read of it that is not part of a compare-and-set. */
-  readonly plainReads: Map<number, OrderStep>;
   /** The step that the client's next write must follow. */
   last?: OrderStep;
   /** The spare writes since then, by value. */
@@ -101,12 +113,11 @@ export function buildSteps(
   const isAtomic = consistency === 'sequential' || consistency === 'sequential-across-keys';
   const sessions = new Map<number, Session>();
   const steps: OrderStep[] = [];
-  const redundantReads = new Set<OrderStep>();
   for (const encoded of all) {
-    const { operation, key, reads, writes } = encoded;
+    const { operation, key, reads, writes, deadline } = encoded;
     const isSpare = kept !== undefined && !kept.has(encoded);
     if (isSpare && !valuesRead.has(writes)) continue;
-    const session: Session = sessions.get(operation.process) ?? { plainReads: new Map(), spares: new Map() };
+    const session: Session = sessions.get(operation.process) ?? { spares: new Map() };
     sessions.set(operation.process, session);
     // An operation of unknown outcome may take effect after its client's later ones.
     const isOk = operation.outcome === 'ok';
@@ -119,6 +130,7 @@ export function buildSteps(
         key,
         reads: readValue,
         writes: writtenValue,
+        deadline,
         occurs,
         predecessors,
         mustPrecede: null,
@@ -140,12 +152,6 @@ export function buildSteps(
       if (writes !== NO_VALUE) last = addStep(NO_VALUE, writes, session.last, read);
     }
     if (isOk && read !== undefined) session.lastRead = read;
-    if (isOk && read !== undefined && consistency === 'read-your-writes') {
-      // The write that explains this read also explains the client's earlier reads of the value.
-      const earlier = session.plainReads.get(reads);
-      if (earlier !== undefined) redundantReads.add(earlier);
-      if (writes === NO_VALUE) session.plainReads.set(reads, read);
-    }
     if (isOk && last !== undefined) {
       session.last = last;
       for (const spare of session.spares.values()) spare.mustPrecede = last;
@@ -154,9 +160,7 @@ export function buildSteps(
   }
   const completionTimeOf = ({ operation }: OrderStep): number => Number(operation.completedAt);
   const sorted = [
-    ...steps
-      .filter((step) => isRequired(step) && !redundantReads.has(step))
-      .sort((a, b) => completionTimeOf(a) - completionTimeOf(b)),
+    ...steps.filter(isRequired).sort((a, b) => completionTimeOf(a) - completionTimeOf(b)),
     ...steps.filter((step) => !isRequired(step)).sort((a, b) => a.writes - b.writes || a.reads - b.reads),
   ];
   for (const [id, step] of sorted.entries()) step.id = id;
@@ -165,6 +169,17 @@ export function buildSteps(
 
 export const isRequired = ({ occurs }: OrderStep): boolean => occurs === 'once';
 
-/** An optional write is no step's predecessor, so of two with the same effect the search needs to try only one. */
-export const areInterchangeable = (a: OrderStep, b: OrderStep | undefined): boolean =>
-  !isRequired(a) && a.occurs === b?.occurs && a.reads === b.reads && a.writes === b.writes;
+/**
+ * An optional write is no step's predecessor, so of two with the same effect the search needs to try only one. Both must
+ * have begun by `deadline`, the earliest of the reads that are left.
+ */
+export const areInterchangeable = (a: OrderStep, b: OrderStep | undefined, deadline: number): boolean =>
+  !isRequired(a) &&
+  a.occurs === b?.occurs &&
+  a.reads === b.reads &&
+  a.writes === b.writes &&
+  Math.max(a.operation.invokedAt, b.operation.invokedAt) <= deadline;
+
+/** Whether a read may return what this step wrote. Null stands for the initial value. */
+export const hasBegunFor = (write: OrderStep | null, read: OrderStep): boolean =>
+  write === null || write.operation.invokedAt <= read.deadline;

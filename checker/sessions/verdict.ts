@@ -40,6 +40,7 @@ export function judgeWeakConsistency(
       createInitialLookup(initialValue, initialWrites),
       expected,
       limits,
+      !options.timeless,
     );
     const { unsupportedOperation } = checker;
     if (unsupportedOperation === undefined) checker.searchBriefly();
@@ -99,9 +100,15 @@ export function findSurvivingConsistency(
   // Where values repeat, the first key usually shows it.
   const firstKey = history.select(history.byKey[0] ?? []);
   if (!history.representatives.every((operation) => isRegisterOperation(operation, initialOf))) return null;
-  if (buildVersions(firstKey, initialOf(firstKey[0]?.key ?? null)) === null) return null;
+  if (buildVersions(firstKey, initialOf(firstKey[0]?.key ?? null), false) === null) return null;
   const operations = options.nilReads === 'any' ? history.objects.filter(isNotNilRead) : history.objects;
-  const checker = new WeakConsistencyChecker(operations, initialOf, ['linearizable'], createLimits(options, startedMs));
+  const checker = new WeakConsistencyChecker(
+    operations,
+    initialOf,
+    ['linearizable'],
+    createLimits(options, startedMs),
+    !options.timeless,
+  );
   if (!checker.hasUniqueValues) return null;
   // With unique values, only keys that were deleted are still undecided.
   if (operations.length <= EXTRA_SEARCH_OPERATIONS_MAX) checker.searchBriefly(WEAK_CONSISTENCY_MODELS);

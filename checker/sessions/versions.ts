@@ -29,7 +29,7 @@ export interface RegisterVersions {
   /** Reads of values that no write explains. */
   readonly unexplained: readonly Finding[];
   /**
-   * The versions that deletes wrote. If there are any, a read of null names no version. A contradiction among the other
+   * The versions that deletes wrote. If there are any, a read of null may name no version. A contradiction among the other
    * reads still proves a violation, but only a search can show that there is none.
    */
   readonly deleted: readonly number[];
@@ -51,8 +51,16 @@ export const valueWritten = ({ f, value }: Operation): Json | undefined =>
 export const hadNoEffect = ({ f, outcome, result }: Operation): boolean =>
   outcome === 'fail' || (f === 'cas' && result === false);
 
+/** The time by which a write must have begun if this operation saw it. Without a clock, any write will do. */
+export const readDeadlineOf = ({ outcome, completedAt }: Operation, hasClock: boolean): number =>
+  hasClock && outcome === 'ok' ? (completedAt ?? Infinity) : Infinity;
+
 /** Null if a value was written more than once, or the initial one again. */
-export function buildVersions(operations: readonly Operation[], initial: Json): RegisterVersions | null {
+export function buildVersions(
+  operations: readonly Operation[],
+  initial: Json,
+  hasClock: boolean,
+): RegisterVersions | null {
   const versionByValue = new Map([[toMapKey(initial), INITIAL_VERSION]]);
   const values = [initial];
   const writers: (Operation | undefined)[] = [undefined];
@@ -77,9 +85,12 @@ export function buildVersions(operations: readonly Operation[], initial: Json): 
   const accesses: VersionAccess[] = [];
   const unexplained: Finding[] = [];
   const seenBy = new Map<Operation, Operation>();
+  const firstDeleteAt = deletes.keys().reduce((first, { invokedAt }) => Math.min(first, invokedAt), Infinity);
   for (const operation of effective) {
-    // With deletes, a read of null could have seen several versions, so it is ignored.
-    const value = deletes.size > 0 ? (valueRead(operation) ?? undefined) : valueRead(operation);
+    const deadline = readDeadlineOf(operation, hasClock);
+    // Once a delete has begun, a read of null could have seen several versions, so it is ignored.
+    const value =
+      deletes.size > 0 && firstDeleteAt <= deadline ? (valueRead(operation) ?? undefined) : valueRead(operation);
     const reads = versionOf(value);
     const writer = writers[reads ?? INITIAL_VERSION];
     if (writer !== undefined && !effective.has(writer)) {
@@ -88,12 +99,14 @@ export function buildVersions(operations: readonly Operation[], initial: Json): 
     }
     if (value !== undefined && reads === null)
       unexplained.push(explainUnwrittenRead(operation, failed.get(toMapKey(value))));
+    if (writer !== undefined && writer.invokedAt > deadline) unexplained.push(explainUnwrittenRead(operation, writer));
     accesses.push({ operation, reads, writes: deletes.get(operation) ?? versionOf(valueWritten(operation)) });
   }
   accesses.sort(({ operation: a }, { operation: b }) => a.invokedAt - b.invokedAt || a.index - b.index);
   return { accesses, values, writers, seenBy, unexplained, deleted: [...deletes.values()] };
 }
 
+/** `write` has the value, but failed or began too late. */
 function explainUnwrittenRead(read: Operation, write: Operation | undefined): Finding {
   const text = 'No write explains this answer.';
   return write === undefined
@@ -101,6 +114,9 @@ function explainUnwrittenRead(read: Operation, write: Operation | undefined): Fi
     : {
         text,
         operations: [write, read],
-        found: classifyAs('failed-write-read', { read: read.index, write: write.index }),
+        found: classifyAs(hadNoEffect(write) ? 'failed-write-read' : 'from-the-future', {
+          read: read.index,
+          write: write.index,
+        }),
       };
 }

@@ -49,6 +49,7 @@ export class WeakConsistencyChecker {
   readonly #expected: readonly RegisterConsistency[];
   readonly #initialOf: InitialValueLookup;
   readonly #limits: Limits;
+  readonly #hasClock: boolean;
   #stalest: Staleness | null = null;
   /** Whether no key had a value written twice, so that the value of a read identifies its write. */
   hasUniqueValues = true;
@@ -64,7 +65,9 @@ export class WeakConsistencyChecker {
     initialOf: InitialValueLookup,
     expected: readonly RegisterConsistency[],
     limits: Limits,
+    hasClock: boolean,
   ) {
+    this.#hasClock = hasClock;
     this.#expected = expected;
     this.#initialOf = initialOf;
     this.#limits = limits;
@@ -78,7 +81,7 @@ export class WeakConsistencyChecker {
 
   #addKeyChecks(key: string | null, operations: readonly Operation[]): Check {
     const canDecide = this.unsupportedOperation === undefined && !this.#limits.interrupted();
-    const versions = canDecide ? buildVersions(operations, this.#initialOf(key)) : null;
+    const versions = canDecide ? buildVersions(operations, this.#initialOf(key), this.#hasClock) : null;
     this.hasUniqueValues &&= versions !== null;
     const stale = versions && findStalestRead(versions);
     if (stale !== null && stale.staleByNs > (this.#stalest?.staleByNs ?? 0)) this.#stalest = stale;
@@ -122,7 +125,7 @@ export class WeakConsistencyChecker {
       // The check across keys needs those of each key too, which find a contradiction within one key sooner.
       const isWanted = models.includes(consistency) || (consistency === 'sequential' && models.includes(ACROSS_KEYS));
       if (!isUndecided(check) || !isWanted || this.#limits.interrupted()) continue;
-      const registers = encodeHistory(operations, this.#initialOf);
+      const registers = encodeHistory(operations, this.#initialOf, this.#hasClock);
       const decision = decideConsistency(consistency, registers, effort, this.#limits);
       if (decision === 'satisfied') check.status = 'satisfied';
       else if (decision !== 'undecided') {

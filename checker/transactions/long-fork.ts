@@ -1,15 +1,19 @@
 /** Jepsen's long-fork test: each register is written once, and no two readers may see two writes in opposite orders. */
 
 import { mentionProcess } from '../../history/notation.ts';
-import type { Operation } from '../../history/operation.ts';
+import { isAfter, type Json, type Operation } from '../../history/operation.ts';
+import { sameJson } from '../../history/same-json.ts';
 import { stepsOf } from '../explain/describe-isolation.ts';
 import { createOperationError, shortJson } from '../models/history-model.ts';
 import type { KeyCheckOptions, KeyCheckResult } from '../models/whole/whole-model.ts';
 import { isRead, stepKey } from './steps.ts';
 
-/** Returns the first long fork, or a sentence if the history cannot be judged, or why it is vacuous. */
-export function findLongFork(operations: readonly Operation[], { checkTime }: KeyCheckOptions): KeyCheckResult {
-  const written = new Set<string>();
+/** Returns the first long fork or read from the future, or a sentence if the history cannot be judged, or why it is vacuous. */
+export function findLongFork(
+  operations: readonly Operation[],
+  { checkTime, timeless }: KeyCheckOptions,
+): KeyCheckResult {
+  const written = new Map<string, { readonly writer: Operation; readonly value: Json }>();
   for (const operation of operations) {
     const steps = stepsOf(operation);
     if (!Array.isArray(steps) || !steps.every(Array.isArray))
@@ -23,7 +27,7 @@ export function findLongFork(operations: readonly Operation[], { checkTime }: Ke
       const key = stepKey(operation, step);
       if (written.has(key))
         return `key ${key} was written twice, so reads can't be compared; try the model rw-register`;
-      written.add(key);
+      written.set(key, { writer: operation, value: step[2] ?? null });
     }
   }
   /** For two keys, a transaction that saw the first one's write without the second one's. */
@@ -31,6 +35,13 @@ export function findLongFork(operations: readonly Operation[], { checkTime }: Ke
   let isTested = false;
   for (const reader of operations) {
     const reads = reader.outcome === 'ok' ? stepsOf(reader).filter(isRead) : [];
+    for (const step of timeless ? [] : reads) {
+      const key = stepKey(reader, step);
+      const write = written.get(key);
+      if (write === undefined || !isAfter(write.writer, reader) || !sameJson(write.value, step[2] ?? null)) continue;
+      const text = `${mentionProcess(reader.process)} saw the write of key ${key}, which began only afterwards`;
+      return [{ text, operations: [write.writer, reader] }];
+    }
     const keysRead = (isSeen: boolean): string[] =>
       reads.filter(([, , value = null]) => (value !== null) === isSeen).map((step) => stepKey(reader, step));
     const missing = keysRead(false);

@@ -52,6 +52,7 @@ export const runIsolationCheck = (
     memoryBytes,
     onlyPass,
     stepsMax,
+    timeless,
     everyKind: reportsAllAnomalies,
   }: JudgeOptions = {},
 ): JudgedHistory => {
@@ -61,6 +62,7 @@ export const runIsolationCheck = (
   const result = checkIsolation(history, {
     expect: bounds.flatMap(({ weaker }) => weaker ?? []),
     alsoDecide: bounds.map(({ stronger }) => stronger),
+    hasClock: !timeless,
     timeMs,
     memoryBytes,
     workMax: onlyPass ? stepsMax : undefined,
@@ -90,9 +92,10 @@ export const buildIsolationVerdict = (
   const isolation = { ...levels, expected, proved };
   /**
    * An expected level forbids an anomaly by name, or because its weaker bound implies the level that the anomaly
-   * violates.
+   * violates. Every level forbids a read from the future.
    */
   const isForbidden = ({ name, breaks }: IsolationAnomaly): boolean =>
+    name === 'premature-read' ||
     expected.map(boundsOf).some(({ weaker, forbids }) => forbids === name || (weaker && isAtLeast(weaker, breaks)));
   const anomalies = levels.anomalies.flatMap((example, exampleIndex) =>
     isForbidden(example) ? toVerdictAnomaly(example, exampleIndex, operationAt) : [],

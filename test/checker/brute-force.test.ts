@@ -5,14 +5,14 @@
 
 import { expect, it } from 'vitest';
 import { WEAK_CONSISTENCY_MODELS, type WeakConsistency } from '../../checker/expectations.ts';
-import { propagateToStronger, summariseLevels } from '../../checker/isolation/src/levels/levels.ts';
+import { NO_LEVEL_PROVEN, propagateToStronger, summariseLevels } from '../../checker/isolation/src/levels/levels.ts';
 import { judgeByBruteForce } from '../../checker/isolation/test/brute-force.ts';
 import { createRandom, drawHistory } from '../../checker/isolation/test/random-histories.ts';
 import { judge } from '../../checker/judge.ts';
 import type { JudgeOptions } from '../../checker/judge-options.ts';
 import type { Verdict } from '../../checker/verdict.ts';
 import { groupByKey } from '../../history/lists.ts';
-import type { Json, Operation } from '../../history/operation.ts';
+import { isAfter, type Json, type Operation } from '../../history/operation.ts';
 import { seriesLength } from '../series-length.ts';
 import { checkAsFile, describeVerdict } from './check-as-file.ts';
 import { hasOrder } from './random-histories.ts';
@@ -109,13 +109,21 @@ const writtenBy = ({ f, value }: Operation) => (f === 'cas' ? (value as Json[])[
 const precedes = (a: Operation, b: Operation): boolean =>
   a.process === b.process && a.index < b.index && a.outcome === 'ok';
 
-const isSequential = (left: History, state: { readonly [key: string]: Json } = {}): boolean =>
+/** `write` is undefined for the initial value. */
+const canSee = (read: Operation, write: Operation | undefined): boolean =>
+  write === undefined
+    ? seenBy(read) === null
+    : seenBy(read) === writtenBy(write) && (read.outcome !== 'ok' || !isAfter(write, read));
+const changesNothing = (one: Operation): boolean =>
+  one.f === 'read' || (one.f === 'cas' && seenBy(one) === writtenBy(one));
+
+const isSequential = (left: History, state: { readonly [key: string]: Operation } = {}): boolean =>
   left.length === 0 ||
   left.some(
     (one, at) =>
       !left.some((other) => precedes(other, one)) &&
-      (one.f === 'write' || seenBy(one) === (state[String(one.key)] ?? null)) &&
-      isSequential(left.toSpliced(at, 1), one.f === 'read' ? state : { ...state, [String(one.key)]: writtenBy(one) }),
+      (one.f === 'write' || canSee(one, state[String(one.key)])) &&
+      isSequential(left.toSpliced(at, 1), changesNothing(one) ? state : { ...state, [String(one.key)]: one }),
   );
 
 /** Tries every order of the writes, and for each read every version with its value. */
@@ -132,9 +140,9 @@ function keepsSessions(promise: WeakConsistency, history: History): boolean {
         promise === 'monotonic-reads'
           ? seen.filter((_, at) => precedes(reads[at] as Operation, read))
           : writes.filter((one) => precedes(one, read)).map(age);
-      return [null, ...order.map(writtenBy)].some(
-        (value, at) =>
-          value === seenBy(read) &&
+      return [undefined, ...order].some(
+        (write, at) =>
+          canSee(read, write) &&
           floors.every((floor) => floor <= at) &&
           (read.f === 'read' || at < age(read)) &&
           canRead([...seen, at]),
@@ -196,6 +204,18 @@ it.each(WEAK_CONSISTENCY_MODELS)('%s holds if some order keeps it, and its core 
 it('a register is linearizable if some order explains it, and the weaker levels that it is given are true', () =>
   agree({ model: 'cas-register' }, (draw) => registerHistory(draw, 1), hasOrder, expectTrueLevels));
 
+/** No two steps of these transactions write the same value. */
+function readsFromTheFuture(history: History): boolean {
+  const valuesOf = (steps: Json, isRead: boolean): Json[] =>
+    ((steps ?? []) as Json[][]).flatMap(([f, , value]) => ((f === 'r') === isRead ? (value ?? []) : []));
+  return history.some((reader) =>
+    history.some(
+      (writer) =>
+        isAfter(writer, reader) && valuesOf(reader.result, true).some((one) => valuesOf(writer.value, false).includes(one)),
+    ),
+  );
+}
+
 it.each(['list-append', 'rw-register'] as const)('%s gets the levels that some order keeps', async (model) => {
   for (let seed = 0; seed < SEEDS; seed++) {
     const transactions = drawHistory(model, createRandom(seed), 4).sort((a, b) => a.invokedAt - b.invokedAt);
@@ -204,7 +224,8 @@ it.each(['list-append', 'rw-register'] as const)('%s gets the levels that some o
     );
     if (history.every(({ outcome }) => outcome !== 'ok')) continue;
     const { isolation } = await checkWhole(history, { model }, seed);
-    const levels = summariseLevels(propagateToStronger(judgeByBruteForce(model, transactions)));
+    const bounds = readsFromTheFuture(history) ? NO_LEVEL_PROVEN : judgeByBruteForce(model, transactions);
+    const levels = summariseLevels(propagateToStronger(bounds));
     expect(isolation, `seed ${seed}`).toMatchObject(levels);
   }
 });

@@ -6,6 +6,7 @@ import type { AnomalyKindName } from '../kinds.ts';
 export const KIND_OF_ISOLATION_ANOMALY: { readonly [name in AnomalyName]: AnomalyKindName } = {
   'no-order': 'no-order',
   'garbage-read': 'never-written',
+  'premature-read': 'from-the-future',
   'duplicate-elements': 'appended-twice',
   'incompatible-order': 'contradicting-reads',
   'disordered-appends': 'disordered-appends',

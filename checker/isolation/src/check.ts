@@ -11,6 +11,7 @@
 
 import { type Anomaly, listNonCycleAnomalies } from './anomalies/anomalies.ts';
 import { type NonCycleAnomalies, WEAKEST_LEVEL_BROKEN_BY } from './anomalies/non-cycle.ts';
+import { findPrematureReads } from './anomalies/premature-reads.ts';
 import { makeSelfContained } from './anomalies/self-contained.ts';
 import { Budget } from './budget.ts';
 import { CERTIFIABLE_LEVELS, type Certificate } from './certificate/certificate.ts';
@@ -45,6 +46,8 @@ export interface CheckOptions {
   readonly expect?: readonly LevelName[];
   /** Further levels to decide with the same effort. They do not affect `valid`. */
   readonly alsoDecide?: readonly LevelName[];
+  /** The events were recorded on one clock, so no level lets a transaction read from one that began after it ended. */
+  readonly hasClock?: boolean;
   /** Limits for the searches. Levels that need more stay undecided. */
   readonly timeMs?: number | undefined;
   /** A limit for the searches that is the same on every machine. One unit is about one visit of an edge. */
@@ -74,6 +77,7 @@ export const checkIsolation = (history: TransactionHistory, options: CheckOption
   const writes = new WriteIndex(history);
   const judgement = judge(history, writes, budget, { levels: [...expect, ...alsoDecide], othersMs: strongerMs });
   const { nonCycleAnomalies } = judgement;
+  if (options.hasClock) findPrematureReads(history, writes, nonCycleAnomalies);
   const brokenWithoutCycles = findLevelsBrokenBy(nonCycleAnomalies);
   const brokenFromStrength = propagateToStronger(minBounds(brokenWithoutCycles, judgement.brokenFromStrength));
   const heldBelowStrength = propagateToStronger(minBounds(brokenWithoutCycles, judgement.heldBelowStrength));

@@ -5,7 +5,7 @@
  */
 
 import { mentionProcess } from '../../../history/notation.ts';
-import type { Operation } from '../../../history/operation.ts';
+import { isAfter, type Operation } from '../../../history/operation.ts';
 import { COMMIT, LIST_COMMITTED } from '../../../history/operation-names.ts';
 import { classifyAs, formatBriefly } from '../../explain/detection.ts';
 import { createOperationError, shortJson } from '../history-model.ts';
@@ -31,14 +31,14 @@ export function checkCommitsSurvive(operations: readonly Operation[]): KeyCheckR
   const listings = operations.filter(({ f }) => f === LIST_COMMITTED);
   const predecessorOf = indexPredecessors(operations);
   const surviving = findLowestSurvivingCommit(commits, predecessorOf);
-  if (surviving === undefined || offsetOf(surviving.commit) === 0) return [];
+  if (surviving === undefined || surviving.lowestFor(listings.at(-1)) === 0) return [];
   // A client that lists straight after its own commit is still consuming.
   const final = listings.filter(
     (operation) => operation.invokedAt >= surviving.since && predecessorOf.get(operation)?.f !== COMMIT,
   );
   const lastOfNode = [...new Map(final.map((operation) => [operation.node, operation])).values()];
   const answered = lastOfNode.filter(({ outcome }) => outcome === 'ok');
-  const tooLow = answered.find((operation) => offsetOf(operation) < offsetOf(surviving.commit));
+  const tooLow = answered.find((operation) => offsetOf(operation) < surviving.lowestFor(operation));
   if (tooLow !== undefined) return [reportLostCommit(surviving.latest, tooLow)];
   return answered.length > 0 && answered.length === lastOfNode.length
     ? []
@@ -75,8 +75,8 @@ function indexPredecessors(operations: readonly Operation[]): Map<Operation, Ope
 }
 
 /**
- * The commit that was acknowledged last, and the lowest one that may have overwritten it. As in Maelstrom, a commit is
- * under way from the moment at which its poll returns.
+ * The commit that was acknowledged last, and the lowest offset that may have overwritten it before a listing. As in
+ * Maelstrom, a commit is under way from the moment at which its poll returns.
  */
 function findLowestSurvivingCommit(
   commits: readonly Operation[],
@@ -87,8 +87,11 @@ function findLowestSurvivingCommit(
   const latest = acknowledged.reduce((a, b) => (endOf(b) >= endOf(a) ? b : a));
   const beganAt = predecessorOf.get(latest)?.completedAt ?? Number.NEGATIVE_INFINITY;
   const rivals = commits.filter((operation) => operation.outcome !== 'fail' && endOf(operation) >= beganAt);
-  const commit = rivals.reduce((a, b) => (offsetOf(b) < offsetOf(a) ? b : a), latest);
-  return { latest, commit, since: endOf(latest) };
+  const lowestFor = (listing?: Operation): number =>
+    rivals
+      .filter((rival) => listing === undefined || !isAfter(rival, listing))
+      .reduce((lowest, rival) => Math.min(lowest, offsetOf(rival)), offsetOf(latest));
+  return { latest, lowestFor, since: endOf(latest) };
 }
 
 function reportLostCommit(commit: Operation, listing: Operation): Finding {

@@ -3,7 +3,7 @@
  * added.
  */
 
-import type { Json, Operation } from '../../../history/operation.ts';
+import { isAfter, type Json, type Operation } from '../../../history/operation.ts';
 import { classifyAs, formatBriefly, toMapKey } from '../../explain/detection.ts';
 import { createOperationError } from '../history-model.ts';
 import type { Finding } from '../user/user-model.ts';
@@ -15,43 +15,59 @@ export const elementsOf = ({ result }: Operation): readonly Json[] => (result ??
 export const checkListReadForm = ({ f, result }: Operation): string | null =>
   f !== 'read' || result === null || Array.isArray(result) ? null : 'a list of all elements';
 
-const CERTAINTY = { fail: 0, info: 1, ok: 2 };
+const hasFailed = ({ outcome }: Operation): boolean => outcome === 'fail';
 
-/** For each element's identity, the add that most certainly took effect. */
+/** For each element's identity, the first add that may have taken effect, or else one that failed. */
 export function indexAddsByElement(adds: readonly Operation[]): ReadonlyMap<Json, Operation> {
   const byElement = new Map<Json, Operation>();
   for (const add of adds) {
     if (add.value === null) throw createOperationError(add, 'has no value', 'the element to add');
     const other = byElement.get(toMapKey(add.value));
-    if (other === undefined || CERTAINTY[add.outcome] > CERTAINTY[other.outcome])
+    if (other === undefined || (!hasFailed(add) && (hasFailed(other) || add.invokedAt < other.invokedAt)))
       byElement.set(toMapKey(add.value), add);
   }
   return byElement;
 }
 
-/** Reports the first of these elements that was never added, or whose add failed; with `ofEachKind`, one of each. */
+/**
+ * Reports the first of these elements that was never added, or whose add failed or began after the read; with
+ * `ofEachKind`, one of each.
+ */
 export function findUnexpectedElement(
   read: Operation,
   elements: readonly Json[],
   adds: ReadonlyMap<Json, Operation>,
   ofEachKind = false,
 ): Finding[] {
-  const unexpected = elements.filter((item) => (adds.get(toMapKey(item))?.outcome ?? 'fail') === 'fail');
-  const kinds = Map.groupBy(unexpected, (item) => ofEachKind && adds.has(toMapKey(item)));
+  const kindOf = (item: Json) => {
+    const add = adds.get(toMapKey(item));
+    return add === undefined
+      ? 'never-added'
+      : hasFailed(add)
+        ? 'failed-add-seen'
+        : isAfter(add, read)
+          ? 'added-later'
+          : null;
+  };
+  const kinds = Map.groupBy(elements.filter(kindOf), (item) => ofEachKind && kindOf(item));
   return [...kinds.values()].flatMap(([first = null]) => reportUnexpectedElement(read, first, adds));
 }
 
 function reportUnexpectedElement(read: Operation, unexpected: Json, adds: ReadonlyMap<Json, Operation>): Finding[] {
   const element = formatBriefly(unexpected);
   const add = adds.get(toMapKey(unexpected));
-  const text = `${element} was returned, but never added.`;
+  const text = `${element} was returned, but ${add === undefined || hasFailed(add) ? 'never added' : 'added only later'}.`;
   return add === undefined
     ? [{ text, operations: [read], found: classifyAs('never-added', { read: read.index }, { element }) }]
     : [
         {
           text,
           operations: [add, read],
-          found: classifyAs('failed-add-seen', { read: read.index, other: add.index }, { element }),
+          found: classifyAs(
+            hasFailed(add) ? 'failed-add-seen' : 'added-later',
+            { read: read.index, other: add.index },
+            { element },
+          ),
         },
       ];
 }

@@ -3,7 +3,7 @@
  * each time it was done.
  */
 
-import type { Json, Operation } from '../../../history/operation.ts';
+import { isAfter, type Json, type Operation } from '../../../history/operation.ts';
 import { because } from '../../../history/reasons/reason.ts';
 import { findQuiescenceTime } from '../../absence.ts';
 import { classifyAs, formatBriefly, toMapKey } from '../../explain/detection.ts';
@@ -52,15 +52,15 @@ function checkJobs(
   const submits = operations.filter(({ f }) => f === 'submit');
   const submitByJob = indexAddsByElement(submits);
   const reads = operations.filter(({ f, outcome }) => f === 'read' && outcome === 'ok');
-  const allowedRunsByJob = expect?.includes('exactly-once')
-    ? countOccurrences(submits.filter(mayHaveSucceeded).map(({ value }) => value))
+  const submitsByJob = expect?.includes('exactly-once')
+    ? Map.groupBy(submits.filter(mayHaveSucceeded), ({ value }) => toMapKey(value))
     : null;
   const findings: Finding[] = [];
   for (const read of reads) {
     checkTime();
     findings.push(
       ...findUnexpectedElement(read, elementsOf(read), submitByJob, everyAnomaly),
-      ...(allowedRunsByJob ? findDuplicateJob(read, reads, allowedRunsByJob, submitByJob) : []),
+      ...(submitsByJob ? findDuplicateJob(read, reads, submitsByJob) : []),
     );
     if (findings.length > 0 && !everyAnomaly) return findings.slice(0, 1);
   }
@@ -97,15 +97,15 @@ function countOccurrences(jobs: readonly Json[]): Map<Json, number> {
 function findDuplicateJob(
   read: Operation,
   reads: readonly Operation[],
-  allowedRunsByJob: ReadonlyMap<Json, number>,
-  submitByJob: ReadonlyMap<Json, Operation>,
+  submitsByJob: ReadonlyMap<Json, readonly Operation[]>,
 ): Finding[] {
   const surplusIn = (listing: Operation) =>
     [...countOccurrences(elementsOf(listing))].filter(
-      ([job, times]) => times > (allowedRunsByJob.get(job) ?? Infinity),
+      ([job, times]) =>
+        times > 1 && times > (submitsByJob.get(job)?.filter((submit) => !isAfter(submit, listing)).length ?? Infinity),
     );
   const [job = null, times = 0] = surplusIn(read)[0] ?? [];
-  const submit = submitByJob.get(job);
+  const submit = submitsByJob.get(job)?.[0];
   if (submit === undefined) return [];
   const repeated = new Map([read, ...lastOfEachNode(reads)].flatMap(surplusIn));
   const facts = { job: formatBriefly(submit.value), times, more: repeated.size - 1 };

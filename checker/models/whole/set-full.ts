@@ -73,8 +73,9 @@ function checkSet(operations: readonly Operation[], { checkTime, everyAnomaly }:
   if (operations.some((operation) => wasMalformed(operation) && operation.invokedAt >= lastRead.invokedAt))
     return joinFindings(findings, 'the last read of a set was malformed');
   const present = new Set(elementsOf(lastRead).map(toMapKey));
+  const acknowledged = indexAddsByElement(operations.filter((add) => add.f === 'add' && succeededBeforeLastRead(add)));
   const lost = [...adds].flatMap(([element, add]) =>
-    !present.has(element) && (succeededBeforeLastRead(add) || seenEarlier.has(element)) ? add : [],
+    present.has(element) ? [] : (acknowledged.get(element) ?? (seenEarlier.has(element) ? add : [])),
   );
   findings.push(...reportLostElements(lastRead, lost));
   return findings.length === 0 && present.size === 0

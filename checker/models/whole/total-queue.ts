@@ -2,7 +2,7 @@
  * Jepsen's total-queue: what goes in must come out, in any order and at least once. The history must drain the queue.
  */
 
-import { endTimeOf, type Operation } from '../../../history/operation.ts';
+import { endTimeOf, isAfter, type Operation } from '../../../history/operation.ts';
 import { because } from '../../../history/reasons/reason.ts';
 import { findQuiescenceTime } from '../../absence.ts';
 import { classifyAs, formatBriefly, toMapKey } from '../../explain/detection.ts';
@@ -55,14 +55,15 @@ function checkQueue(
   const adds = indexAddsByElement(enqueues);
   const acknowledged = enqueues.filter(({ outcome }) => outcome === 'ok');
   const waiting = Map.groupBy(acknowledged, ({ value }) => toMapKey(value));
-  const dequeues = operations.filter(({ f }) => f === 'dequeue');
+  const dequeues = operations.filter(({ f }) => f === 'dequeue').sort((a, b) => endTimeOf(a) - endTimeOf(b));
   const findings: Finding[] = [];
   for (const dequeue of dequeues) {
     const element = dequeue.result ?? dequeue.value;
     if (dequeue.outcome !== 'ok' || element === null) continue;
     findings.push(...findUnexpectedElement(dequeue, [element], adds));
     if (findings.length > 0 && !everyAnomaly) return findings;
-    waiting.get(toMapKey(element))?.pop();
+    const candidates = waiting.get(toMapKey(element));
+    if (candidates?.[0] !== undefined && !isAfter(candidates[0], dequeue)) candidates.shift();
   }
   if (waiting.size === 0) return joinFindings(findings, { vacuous: 'no enqueue was acknowledged' });
   return joinFindings(findings, checkLosses(operations, [...waiting.values()].flat(), drained));

@@ -70,6 +70,7 @@ it('the shortcuts of the search lose no order, and dropping operations never mak
     const registers = encodeHistory(
       buildLaggingHistory(seed, { ...size, lag: 3, waitsFor: 'nothing', timeouts: 6 }),
       () => null,
+      seed % 4 > 0,
     );
     const [whole, part] = [undefined, new Set(registers.all.filter(() => draw(3) > 0))].map((kept) => {
       const steps = buildSteps(promise, registers, kept);
@@ -99,6 +100,7 @@ it('the beam search finds an order that replays', () => {
   const registers = encodeHistory(
     buildLaggingHistory(1, { ...STORE, operations: 200, keys: 1, timeouts: 1e9 }),
     () => null,
+    true,
   );
   const steps = buildSteps('monotonic-reads', registers);
   expect(isLegalOrder(beamSearch(steps, registers, 16, NO_LIMITS) ?? [], steps, registers)).toBe(true);

@@ -43,7 +43,7 @@ export type AnomalyName =
   'no-order' | NonCycleAnomalyName | CycleName | `${CycleName}-process` | `${CycleName}-realtime`;
 
 export interface Anomaly {
-  /** Elle's name, except for disordered-appends, garbage-read and no-order. */
+  /** Elle's name, except for disordered-appends, garbage-read, premature-read and no-order. */
   readonly name: AnomalyName;
   /** The weakest level that it breaks. */
   readonly breaks: LevelName;

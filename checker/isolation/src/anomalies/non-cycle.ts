@@ -8,6 +8,7 @@ import { implies, type Level } from '../levels/levels.ts';
 
 export type NonCycleAnomalyName =
   | 'garbage-read'
+  | 'premature-read'
   | 'duplicate-elements'
   | 'incompatible-order'
   | 'disordered-appends'
@@ -22,6 +23,8 @@ export type NonCycleAnomalyName =
 export const WEAKEST_LEVEL_BROKEN_BY: { readonly [name in NonCycleAnomalyName]: Level } = {
   // A read returned a value that nobody wrote.
   'garbage-read': 'read-uncommitted',
+  // A read returned a value whose writer began only after the reader had ended.
+  'premature-read': 'read-uncommitted',
   // A list contains an element twice.
   'duplicate-elements': 'read-uncommitted',
   // Of two reads of a list, neither is a prefix of the other.
