@@ -5,8 +5,11 @@ import { Command } from 'commander';
 import { buildExportedJudging } from '../checker/files/exported-judging.ts';
 import type { Judging } from '../checker/verdict.ts';
 import { openBundle, writeBundle } from '../history/bundle/bundle.ts';
+import { rangeOf } from '../history/declarations/keys-and-values.ts';
 import { writeJepsenEdn } from '../history/formats/writers/jepsen-edn.ts';
 import { writeNdjson } from '../history/formats/writers/ndjson.ts';
+import { groupByKey } from '../history/lists.ts';
+import type { Operation } from '../history/operation.ts';
 import { hasReason } from '../history/reasons/reason.ts';
 import { describeHistoryChange } from '../history/store/changed-history.ts';
 import { openResultsDatabase } from '../history/store/results-database.ts';
@@ -20,11 +23,7 @@ import { DEFAULT_RESULTS_FOLDER } from './flags/parsers.ts';
 import { print, printProblem, printStderr } from './output/print.ts';
 import { findBundle } from './trial-argument.ts';
 
-const WRITERS = new Map([
-  ['ndjson', writeNdjson],
-  ['edn', writeJepsenEdn],
-]);
-const FORMATS = [...WRITERS.keys(), 'spec'];
+const FORMATS = ['ndjson', 'edn', 'spec'];
 
 export function createExportCommand(setExitCode: (exitCode: number) => void): Command {
   return new Command('export')
@@ -35,12 +34,14 @@ export function createExportCommand(setExitCode: (exitCode: number) => void): Co
       'ndjson or edn; or spec, which prints its settings, faults and script for `run --spec`',
       'ndjson',
     )
+    .option('--key <key>', "with --format edn: only this key's operations, as Knossos and Jepsen's checkers need them")
     .option('--bundle <file>', 'write the whole trial (spec, schedule, history, messages, logs) to this file instead')
     .option('--store <dir>', 'the results folder', DEFAULT_RESULTS_FOLDER)
-    .action(async (reference: string, flags: { format: string; bundle?: string; store: string }) => {
+    .action(async (reference: string, flags: { format: string; key?: string; bundle?: string; store: string }) => {
       setExitCode(0);
-      const write = WRITERS.get(flags.format);
       if (!FORMATS.includes(flags.format)) throw new InputError(describeUnknownName('format', flags.format, FORMATS));
+      if (flags.key !== undefined && (flags.format !== 'edn' || flags.bundle !== undefined))
+        throw new InputError('--key needs --format edn, and no --bundle');
       const bundle = findBundle(reference);
       if (bundle !== null && flags.bundle !== undefined)
         throw new InputError(`--bundle: ${bundle} is a file already; copy it`);
@@ -53,13 +54,30 @@ export function createExportCommand(setExitCode: (exitCode: number) => void): Co
         printStderr(`${escapeToOneLine(flags.bundle)}: ${bytes} bytes\n`);
         return;
       }
-      if (write === undefined) return printSpec(trial);
-      const operations = [...database.readOperations(trial.id)];
+      if (flags.format === 'spec') return printSpec(trial);
+      const whole = [...database.readOperations(trial.id)];
+      const operations = flags.key === undefined ? whole : selectKey(whole, flags.key);
+      const settings = buildExportedJudging(readJudgingForExport(trial), operations);
+      const texts =
+        flags.format === 'ndjson'
+          ? writeNdjson(operations, settings)
+          : writeJepsenEdn(operations, settings, flags.key === undefined ? undefined : whole);
       // Escape control characters on a terminal; pipes get the history unchanged.
       const { isTTY } = process.stdout;
-      for (const text of write(operations, buildExportedJudging(readJudgingForExport(trial), operations)))
+      for (const text of texts)
         if (!process.stdout.write(isTTY ? escapeInvisible(text) : text)) await once(process.stdout, 'drain');
     });
+}
+
+/** Throws InputError unless the key's operations are a history of their own. */
+function selectKey(operations: readonly Operation[], key: string): Operation[] {
+  const spanning = operations.find((operation) => operation.key === null || rangeOf(operation) !== null);
+  if (spanning !== undefined)
+    throw new InputError(`--key: a ${spanning.f} of this history belongs to no single key; export it without --key`);
+  const byKey = groupByKey(operations);
+  const selected = byKey.get(key);
+  if (selected !== undefined) return selected.map((operation, index) => ({ ...operation, index }));
+  throw new InputError(describeUnknownName('key', key, [...byKey.keys()].map(String)));
 }
 
 function printSpec({ id, spec, workload }: TrialRow): void {

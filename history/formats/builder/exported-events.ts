@@ -27,12 +27,12 @@ export class ExportedEventsBuilder extends EventsBuilder {
   protected override invoke(clientId: ClientId, f: string, _invokedValue: Json, invokedAt: number): MutableOperation {
     const { record } = this.fields;
     const key = (record[KEY] ?? null) as string | null;
-    const name = record[FIELD['ordeal/f']] === ':delete' ? this.resolveFunction(':delete') : f;
+    const name = record[FIELD['ordeal/f']];
     const operation = this.addOperation(
       clientId,
-      name,
+      typeof name === 'string' ? this.resolveFunction(name) : f,
       key,
-      record[VALUE] ?? this.#readValueWithoutKey(key) ?? null,
+      (record[VALUE] === undefined ? this.#readValueWithoutKey(key) : record[VALUE]) ?? null,
       invokedAt,
     );
     this.markIfFinal(operation);

@@ -2,11 +2,12 @@
  * Chooses the types and values of an operation's two events for other checkers of Jepsen histories. Knossos models
  * assume that every :ok took effect and that :value is its result. They cannot represent a cas that did not match or a
  * take from an empty collection, so Jepsen clients report these as :fail. Knossos' set model expects reads to return
- * sets. Transactions are lists of `[f key value]`, where f is :r or :w for Elle, and :read or :write for Knossos.
+ * sets. Transactions are lists of `[f key value]`, where f is :r, :w or :append for Elle, and :read or :write for
+ * Knossos.
  */
 
 import type { Json, Operation, OperationOutcome } from '../../operation.ts';
-import { dependsOnState, hasRole, isRead, returnsFoundValue } from '../../operation-names.ts';
+import { collectFunctionNames, dependsOnState, hasRole, isRead, returnsFoundValue } from '../../operation-names.ts';
 import { sameJson } from '../../same-json.ts';
 import { canonicalJson } from '../syntax/map-keys.ts';
 
@@ -46,13 +47,26 @@ function isRefused({ f, value, result }: Operation): boolean {
   return returnsFoundValue(f) && !isRead(f) && result === null && value === null;
 }
 
-/** Whether the reads in this history return sets. */
-export function readsSets(operations: readonly Operation[]): boolean {
-  const SET = ['add', 'remove', 'contains', 'read'];
-  if (!operations.some(({ f }) => f === 'add')) return false;
-  return operations.every(
-    ({ f, outcome, result }) => SET.includes(f) && (f !== 'read' || outcome !== 'ok' || Array.isArray(result)),
-  );
+/** The data types whose operations other checkers know under other names, or with other answers. */
+export type DataType = 'register' | 'counter' | 'set' | 'other';
+
+export function findDataType(operations: readonly Operation[]): DataType {
+  const names = collectFunctionNames(operations);
+  if (names.has('write') || names.has('cas')) return 'register';
+  if (names.has('inc')) return 'counter';
+  if (!names.has('add') || !names.isSubsetOf(new Set(['add', 'remove', 'contains', 'read']))) return 'other';
+  const answers = operations.filter(({ f, result }) => f === 'read' && result !== null);
+  return answers.length > 0 && answers.every(({ result }) => Array.isArray(result)) ? 'set' : 'other';
+}
+
+/** Knossos deletes a register by writing nil. Jepsen's counter adds. A counter or a set is never read as nil. */
+export function toJepsenOperation(operation: Operation, type: DataType): Operation {
+  const { f, value, outcome, result } = operation;
+  if (type === 'register' && f === 'delete' && value === null) return { ...operation, f: 'write' };
+  if (type === 'counter' && f === 'inc' && value !== null) return { ...operation, f: 'add' };
+  if ((type === 'counter' || type === 'set') && f === 'read' && outcome === 'ok' && result === null)
+    return { ...operation, result: type === 'set' ? [] : 0 };
+  return operation;
 }
 
 /** Sorts the elements as our reader sorts a set. Returns null if the list has duplicates. */
@@ -70,7 +84,7 @@ interface Step {
 }
 
 const KEYWORDS: ReadonlyMap<Json, string> = new Map([
-  ...[':r', ':w', ':read', ':write'].flatMap((keyword): [string, string][] => [
+  ...[':r', ':w', ':append', ':read', ':write'].flatMap((keyword): [string, string][] => [
     [keyword, keyword],
     [keyword.slice(1), keyword],
   ]),
@@ -78,7 +92,7 @@ const KEYWORDS: ReadonlyMap<Json, string> = new Map([
   ['put', ':w'],
 ]);
 
-/** The steps of a transaction that only reads and writes; null for any other value. */
+/** The steps of a transaction that only reads, writes and appends; null for any other value. */
 function parseSteps(value: Json): readonly Step[] | null {
   const list = Array.isArray(value) ? value : ((value as { readonly steps?: Json } | null)?.steps ?? null);
   if (!Array.isArray(list)) return null;
