@@ -29,7 +29,7 @@ export const hasUnjudgedPart = (verdict: Verdict): boolean =>
 /** `options` must be those with which the history has already been judged. */
 export function findEveryAnomaly(operations: readonly Operation[], options: JudgeOptions, timeMs: number): Examination {
   const deadlineMs = performance.now() + timeMs;
-  const model = resolveModel(options.model ?? 'auto', operations);
+  const model = resolveModel(options.model ?? 'auto', operations, options.expect);
   const anomalies: Anomaly[] = [];
 
   /** Returns whether the whole part was examined. */

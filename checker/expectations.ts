@@ -1,6 +1,6 @@
 /**
  * The guarantees that `--expect` can name: isolation levels (also under Elle's names), consistency models of registers,
- * and how often a background job runs.
+ * and how often a background job runs or a queue delivers an element.
  */
 
 import { type AnomalyName, LEVEL_NAMES, type LevelName, normalizeLevelName, SYNONYMS } from './isolation/src/index.ts';

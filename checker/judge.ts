@@ -115,7 +115,7 @@ function prepareHistory(columns: OperationColumns, requested: JudgeOptions): Pre
 }
 
 function prepareOperations(recorded: readonly Operation[], requested: JudgeOptions): PreparedHistory {
-  const detected = resolveModel(requested.model ?? 'auto', recorded);
+  const detected = resolveModel(requested.model ?? 'auto', recorded, requested.expect ?? requested.usualExpect);
   const operations = typeof requested.model === 'object' ? recorded : useModelNames(detected, recorded);
   // An empty history does not show which model is meant.
   const options = operations.length === 0 ? requested : resolveOptions(detected, requested);

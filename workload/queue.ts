@@ -7,7 +7,7 @@ const DEQUEUE_PERCENT = 55;
 
 export const queue = {
   name: 'queue',
-  summary: 'enqueues and dequeues of unique elements on short-lived FIFO queues',
+  summary: 'enqueues and dequeues of unique elements on short-lived FIFO queues; for a broker, --expect at-least-once',
   model: 'queue',
   needs: ['enqueue', 'dequeue'],
   traits: DEFAULT_TRAITS,

@@ -52,5 +52,7 @@ export function listPassCaveats(history: ReadHistory<History>, { model }: Verdic
   );
   return left === undefined
     ? []
-    : [`${shortJson(left.value)} never came out; if the drain emptied the queue, check that with --model total-queue`];
+    : [
+        `${shortJson(left.value)} never came out${left.key === null ? '' : ` of the queue ${left.key}`}; if the drain emptied the queue, check that with --expect at-least-once`,
+      ];
 }

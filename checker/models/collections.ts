@@ -130,7 +130,7 @@ export function readResultsOf(operations: readonly Operation[]): Json[] {
   return operations.filter(({ f, outcome }) => f === 'read' && outcome === 'ok').map(({ result }) => result);
 }
 
-const AT_LEAST_ONCE = 'if the queue promises only to lose nothing, pass --model total-queue';
+const AT_LEAST_ONCE = 'if the queue promises only to lose nothing, pass --expect at-least-once';
 
 export const queueModel: HistoryModel = {
   ...buildQueueFields(QUEUE),

@@ -22,6 +22,7 @@ import {
   PUT_IF_VERSION,
   REGISTER,
 } from '../../history/operation-names.ts';
+import type { Expectation } from '../expectations.ts';
 import { findRefusedCas, findRegisterAnomalies } from '../explain/registers.ts';
 import { findTextAnomalies } from '../explain/texts.ts';
 import { classifyTransactionCore } from '../explain/transactions.ts';
@@ -233,6 +234,10 @@ export const findBuiltInModel = (model: string | UserModel): NamedModel | undefi
 export const modelTraits = (model: string | UserModel): ModelTraits =>
   findBuiltInModel(model)?.traits ?? UNKNOWN_TRAITS;
 
+/** A queue that promises only to deliver at least once is judged as a total queue. */
+export const chooseModelFor = (name: string, expect: readonly Expectation[] = []): string =>
+  expect.includes('at-least-once') && modelTraits(name).holds === 'queue' ? totalQueueModel.name : name;
+
 export const isBuiltInModel = (name: string): boolean => name === 'auto' || MODEL_NAMES.includes(name);
 
 /** A user's model or judge under its name, or as "your counter" if a built-in model has that name. */
@@ -244,6 +249,7 @@ export function createUserModel(name: string, definition: UserModel['own']): Use
 export function resolveModel(
   requested: string | UserModel,
   operations: readonly Operation[] = [],
+  expect: readonly Expectation[] = [],
 ): HistoryModel | WholeModel {
   if (typeof requested !== 'string') return adaptUserModel(requested, operations);
   const name = BY_NAME.get(requested)?.name ?? requested;
@@ -251,6 +257,7 @@ export function resolveModel(
     name === 'auto'
       ? detectModel(operations)
       : (WHOLE_MODELS.find((whole) => whole.name === name) ?? findLinearizableModel(name));
+  if (chooseModelFor(model.name, expect) !== model.name) return resolveModel(totalQueueModel.name);
   return 'judge' in model ? model : (model.specialiseFor?.(useModelNames(model, operations)) ?? model);
 }
 

@@ -30,7 +30,9 @@ export function whyOptionsUnsupported(model: NamedModel, options: JudgeOptions):
       ? 'linearizable, sequential-across-keys, sequential, read-your-writes and monotonic-reads'
       : model.acceptedOptions?.includes('jobs')
         ? 'at-least-once and exactly-once'
-        : `only ${'judge' in model ? 'its own rules' : 'linearizability'}`;
+        : model.traits.holds === 'queue'
+          ? `${'judge' in model ? '' : 'linearizable and '}at-least-once`
+          : `only ${'judge' in model ? 'its own rules' : 'linearizability'}`;
   return `${level} cannot be decided with the model ${model.name}, which checks ${supported}`;
 }
 
@@ -42,6 +44,7 @@ export function applyDefaultExpect(model: NamedModel, options: JudgeOptions): Ju
 }
 
 function canDecide(model: NamedModel, level: Expectation): boolean {
+  if (level === 'at-least-once' && model.traits.holds === 'queue') return true;
   if (isJobGuarantee(level)) return model.acceptedOptions?.includes('jobs') === true;
   // A model with its own `judge` checks the whole history, and does not search for a linearization.
   if ('judge' in model) return model.acceptedOptions?.includes('isolation') === true && !isRegisterConsistency(level);

@@ -30,7 +30,8 @@ export const createExpectOption = (): Option =>
   new Option(
     '--expect <level>',
     'consistency model required to pass. For transactions, an isolation level such as read-committed; ' +
-      'for registers, sequential-across-keys, sequential (per key), read-your-writes or monotonic-reads ' +
+      'for registers, sequential-across-keys, sequential (per key), read-your-writes or monotonic-reads; ' +
+      'for a queue, at-least-once ' +
       `(default: as in ${CONFIG_FILE} unless --model names a built-in model; else strict-serializable or linearizable)`,
   ).argParser(joinRepeatedFlag);
 

@@ -1,4 +1,4 @@
-import { mkdtempSync, rmSync } from 'node:fs';
+import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import Database from 'better-sqlite3';
@@ -64,6 +64,15 @@ describe('the ordeal command', () => {
     );
     expect(code).toBe(3);
     expect(JSON.parse(out)).toMatchObject({ outcome: 'vacuous' });
+  });
+
+  it('exports one queue of a trial without its key, and checks that as the trial was checked', async () => {
+    await ordeal('run', ...simulated, '--faults', 'none', '--workload', 'queue', '--expect', 'at-least-once');
+    const { out } = await ordeal('export', 'latest', '--format', 'edn', '--key', 'k2');
+    expect(out).toMatch(/:f :enqueue, :value 1,/);
+    writeFileSync(join(directory, 'k2.edn'), out);
+    expect((await ordeal('check', 'k2.edn')).out).toMatch(/^pass .* total-queue/);
+    expect((await ordeal('export', 'latest', '--format', 'edn', '--key', 'x')).err).toMatch(/unknown key "x".* k2/);
   });
 
   it('has help for every command', async () => {

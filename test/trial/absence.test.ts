@@ -44,7 +44,7 @@ const LATE = [
   { workload: 'pn-counter', options: { counts: true } },
   { workload: 'g-counter', options: { counts: true } },
   { workload: 'set', model: 'set-full' },
-  { workload: 'queue', model: 'total-queue' },
+  { workload: 'queue', expect: 'at-least-once' },
   { workload: 'log' },
   { workload: 'jobs' },
   { workload: judged },

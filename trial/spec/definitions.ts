@@ -4,7 +4,8 @@
  * process share nothing. The `with…` functions return an extended copy.
  */
 
-import { createUserModel, MODEL_NAMES } from '../../checker/models/registry.ts';
+import { parseExpectation } from '../../checker/expectations.ts';
+import { chooseModelFor, createUserModel, MODEL_NAMES } from '../../checker/models/registry.ts';
 import type { Model, UserModel } from '../../checker/models/user/user-model.ts';
 import { learnSecrets } from '../../runtime/secrets/mask.ts';
 import type { NodeDefinition } from '../../systems/define/hosted/node.ts';
@@ -73,6 +74,7 @@ export interface SpecNames extends WithDefinitions {
   readonly network?: NetworkMode | undefined;
   readonly workload?: string | undefined;
   readonly model?: string | undefined;
+  readonly expect?: string | undefined;
 }
 
 /** The system that a spec names, before its options apply. Throws InputError. */
@@ -94,10 +96,12 @@ export function workloadOf({ workload = 'register', definitions = BUILT_IN_DEFIN
   return lookUp('workload', workload, definitions.workloads);
 }
 
-/** The model that a spec names, or else its workload's. */
+/** The model that a spec names, or else its workload's, in the variant that checks what the spec expects. */
 export function modelOf(spec: SpecNames): string | UserModel {
   const { model = workloadOf(spec).model, definitions = BUILT_IN_DEFINITIONS } = spec;
-  return typeof model === 'string' ? (definitions.models.get(model) ?? model) : model;
+  const named = typeof model === 'string' ? (definitions.models.get(model) ?? model) : model;
+  const expected = spec.expect?.split(',').flatMap((name) => parseExpectation(name) ?? []);
+  return typeof named === 'string' ? chooseModelFor(named, expected) : named;
 }
 
 /** The user's files that a spec names. */

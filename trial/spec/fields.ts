@@ -63,7 +63,7 @@ export const FIELDS = {
   },
   expect: {
     flag: '--expect <level>',
-    help: "consistency model required to pass. For transactions, an isolation level (default: the system's); for registers, sequential-across-keys, sequential (per key), read-your-writes or monotonic-reads (default: linearizable); for jobs, exactly-once",
+    help: "consistency model required to pass. For transactions, an isolation level (default: the system's); for registers, sequential-across-keys, sequential (per key), read-your-writes or monotonic-reads (default: linearizable); for a queue, at-least-once; for jobs, exactly-once",
     parse: joinRepeatedFlag,
   },
   holdMs: {

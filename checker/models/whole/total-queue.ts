@@ -78,7 +78,7 @@ function checkLosses(
   const dequeues = operations.filter(({ f }) => f === 'dequeue');
   const [first] = lost;
   if (first === undefined) return [];
-  const text = `${formatBriefly(first.value)}${lost.length > 1 ? ` and ${lost.length - 1} more` : ''} never came out`;
+  const text = `${formatBriefly(first.value)}${lost.length > 1 ? ` and ${lost.length - 1} more` : ''} never came out${first.key === null ? '' : ` of the queue ${first.key}`}`;
   if (!isDrained(dequeues, findQuiescenceTime(operations), hasDrainOperation))
     return because('queue-undrained', { what: text });
   if (lost.length <= dequeues.filter(({ outcome }) => outcome === 'info').length)

@@ -2,6 +2,7 @@
 
 import { formatLevel } from '../../../checker/explain/describe-isolation.ts';
 import { findBuiltInModel } from '../../../checker/models/registry.ts';
+import { totalQueueModel } from '../../../checker/models/whole/total-queue.ts';
 import type { Anomaly, Verdict } from '../../../checker/verdict.ts';
 import { diagnose } from '../../../diagnosis/diagnose.ts';
 import { isRegisterWrite } from '../../../history/declarations/questions.ts';
@@ -150,6 +151,8 @@ function describePass(data: TrialData): string {
   }
   if (findBuiltInModel(verdict.model)?.acceptedOptions?.includes('jobs'))
     return `every accepted job was done ${settings?.expect?.includes('exactly-once') ? 'exactly' : 'at least'} once, in ${pluralize(operations, 'operation')}${faultsPhrase}.`;
+  if (verdict.model === totalQueueModel.name)
+    return `every acknowledged element came out of its queue at least once, in ${pluralize(operations, 'operation')}${keysPhrase}${faultsPhrase}.`;
   const holdMs = settings?.holdMs;
   if (holdMs)
     return `no lease had two holders within its ${formatCount(holdMs)} ms, in ${pluralize(operations, 'operation')}${keysPhrase}${faultsPhrase}.`;
