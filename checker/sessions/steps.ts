@@ -170,8 +170,8 @@ export function buildSteps(
 export const isRequired = ({ occurs }: OrderStep): boolean => occurs === 'once';
 
 /**
- * An optional write is no step's predecessor, so of two with the same effect the search needs to try only one. Both must
- * have begun by `deadline`, the earliest of the reads that are left.
+ * An optional write is no step's predecessor, so of two with the same effect the search needs to try only one. Both
+ * must have begun by `deadline`, the earliest of the reads that are left.
  */
 export const areInterchangeable = (a: OrderStep, b: OrderStep | undefined, deadline: number): boolean =>
   !isRequired(a) &&

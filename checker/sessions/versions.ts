@@ -29,8 +29,8 @@ export interface RegisterVersions {
   /** Reads of values that no write explains. */
   readonly unexplained: readonly Finding[];
   /**
-   * The versions that deletes wrote. If there are any, a read of null may name no version. A contradiction among the other
-   * reads still proves a violation, but only a search can show that there is none.
+   * The versions that deletes wrote. If there are any, a read of null may name no version. A contradiction among the
+   * other reads still proves a violation, but only a search can show that there is none.
    */
   readonly deleted: readonly number[];
 }

@@ -8,7 +8,7 @@ import { createOperationError, shortJson } from '../models/history-model.ts';
 import type { KeyCheckOptions, KeyCheckResult } from '../models/whole/whole-model.ts';
 import { isRead, stepKey } from './steps.ts';
 
-/** Returns the first long fork or read from the future, or a sentence if the history cannot be judged, or why it is vacuous. */
+/** Returns the first long fork or read from the future, or why the history cannot be judged, or why it is vacuous. */
 export function findLongFork(
   operations: readonly Operation[],
   { checkTime, timeless }: KeyCheckOptions,

@@ -5,7 +5,7 @@
 
 import { expect, it } from 'vitest';
 import { WEAK_CONSISTENCY_MODELS, type WeakConsistency } from '../../checker/expectations.ts';
-import { NO_LEVEL_PROVEN, propagateToStronger, summariseLevels } from '../../checker/isolation/src/levels/levels.ts';
+import { propagateToStronger, summariseLevels } from '../../checker/isolation/src/levels/levels.ts';
 import { judgeByBruteForce } from '../../checker/isolation/test/brute-force.ts';
 import { createRandom, drawHistory } from '../../checker/isolation/test/random-histories.ts';
 import { judge } from '../../checker/judge.ts';
@@ -211,7 +211,8 @@ function readsFromTheFuture(history: History): boolean {
   return history.some((reader) =>
     history.some(
       (writer) =>
-        isAfter(writer, reader) && valuesOf(reader.result, true).some((one) => valuesOf(writer.value, false).includes(one)),
+        isAfter(writer, reader) &&
+        valuesOf(reader.result, true).some((one) => valuesOf(writer.value, false).includes(one)),
     ),
   );
 }
@@ -224,9 +225,10 @@ it.each(['list-append', 'rw-register'] as const)('%s gets the levels that some o
     );
     if (history.every(({ outcome }) => outcome !== 'ok')) continue;
     const { isolation } = await checkWhole(history, { model }, seed);
-    const bounds = readsFromTheFuture(history) ? NO_LEVEL_PROVEN : judgeByBruteForce(model, transactions);
-    const levels = summariseLevels(propagateToStronger(bounds));
+    const levels = summariseLevels(propagateToStronger(judgeByBruteForce(model, transactions)));
     expect(isolation, `seed ${seed}`).toMatchObject(levels);
+    const { valid } = await judge(history, { model, expect: ['read-uncommitted'] });
+    expect({ seed, valid }).toEqual({ seed, valid: levels.strongest !== 'none' && !readsFromTheFuture(history) });
   }
 });
 

@@ -44,7 +44,7 @@ it.each(CASES)(
         const options = { model, ...subject.options, ...(level && { expect: [level] }) };
         const { outcome } = await judge(postponeLastChange(history, moves), options);
         // A lease may have expired.
-expect({ level, outcome }).toEqual({ level, outcome: model === 'lock-or-lease' ? 'unknown' : 'violation' });
+        expect({ level, outcome }).toEqual({ level, outcome: model === 'lock-or-lease' ? 'unknown' : 'violation' });
       }
     });
     await fc.assert(property, { numRuns: seriesLength({ suite: 3, nightly: 25 }) });

@@ -46,7 +46,7 @@ export interface CheckOptions {
   readonly expect?: readonly LevelName[];
   /** Further levels to decide with the same effort. They do not affect `valid`. */
   readonly alsoDecide?: readonly LevelName[];
-  /** The events were recorded on one clock, so no level lets a transaction read from one that began after it ended. */
+  /** The events were recorded on one clock, so a read from a transaction that began later fails whatever is expected. */
   readonly hasClock?: boolean;
   /** Limits for the searches. Levels that need more stay undecided. */
   readonly timeMs?: number | undefined;
@@ -77,7 +77,9 @@ export const checkIsolation = (history: TransactionHistory, options: CheckOption
   const writes = new WriteIndex(history);
   const judgement = judge(history, writes, budget, { levels: [...expect, ...alsoDecide], othersMs: strongerMs });
   const { nonCycleAnomalies } = judgement;
-  if (options.hasClock) findPrematureReads(history, writes, nonCycleAnomalies);
+  // From this level on, a premature read is a cycle with a realtime edge.
+  const expectsRealTime = expect.some((level) => isAtLeast(level, 'strong-read-committed'));
+  if (options.hasClock && !expectsRealTime) findPrematureReads(history, writes, nonCycleAnomalies);
   const brokenWithoutCycles = findLevelsBrokenBy(nonCycleAnomalies);
   const brokenFromStrength = propagateToStronger(minBounds(brokenWithoutCycles, judgement.brokenFromStrength));
   const heldBelowStrength = propagateToStronger(minBounds(brokenWithoutCycles, judgement.heldBelowStrength));

@@ -42,8 +42,7 @@ it.each(['list-append', 'rw-register'] as const)(
       }));
       const history = { format: 'ndjson', initialUnknown: false, notes: [], lineOf: () => null };
       const at = recorded as unknown as Operation[];
-      // These verdicts follow the textbook definitions, which allow a read from the future.
-      const checked = await checkHistory('a file', { ...history, operations: at }, { model: kind, timeless: true });
+      const checked = await checkHistory('a file', { ...history, operations: at }, { model: kind });
       const { strongest, holds, broken, anomalies } = buildCheckedFileJson(checked) as CheckJson;
       const sorted = (names: readonly string[]): readonly string[] => [...names].sort();
       expect({ name, strongest, holds: sorted(holds), broken: sorted(broken), anomalies: sorted(anomalies) }).toEqual({
