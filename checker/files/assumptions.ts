@@ -5,7 +5,7 @@
 
 import type { OperationColumns } from '../../history/columns.ts';
 import { listReads, listWrites } from '../../history/declarations/keys-and-values.ts';
-import type { Operation } from '../../history/operation.ts';
+import type { Json, Operation } from '../../history/operation.ts';
 import { sameJson } from '../../history/same-json.ts';
 import { quoteForPosixShell } from '../../runtime/shell-quoting.ts';
 import type { JudgeOptions } from '../judge-options.ts';
@@ -18,21 +18,31 @@ const WITHOUT_WRITER: readonly AnomalyShape[] = [
   'never-appended',
   'from-the-future',
   'unexplained-event',
+  'count-too-high',
 ];
 
 export function listAssumptions(history: OperationColumns, verdict: Verdict, requested: JudgeOptions): string[] {
   const model = findBuiltInModel(verdict.model);
   if (model === undefined) return [];
   const isOpen = (option: 'initial' | 'nilReads' | 'negativeBalances'): boolean =>
-    requested[option] === undefined && model.acceptedOptions?.includes(option) === true;
+    [undefined, 'any if 0 at first'].includes(requested[option] as string) &&
+    model.acceptedOptions?.includes(option) === true;
   const has = (shape: AnomalyShape): boolean => verdict.anomalies.some((anomaly) => anomaly.shape === shape);
   const culprits = new Set(
     verdict.anomalies.flatMap(({ shape, culprit }) => (WITHOUT_WRITER.includes(shape) ? culprit : [])),
   );
   const reads = history.selectIndexes(culprits);
-  const flag = model.traits.holds === 'value' ? formatInitialFlag(reads) : '--initial';
+  // What registers were found to hold, although nobody had written it.
+  const found =
+    model.traits.holds !== 'value'
+      ? []
+      : (verdict.isolation?.anomalies.flatMap(({ name, value = null }) => (name === 'garbage-read' ? [value] : [])) ??
+        reads.flatMap(listReads).map(([, value]) => value));
+  const [first] = found;
+  const isShared = first !== undefined && found.every((value) => sameJson(value, first));
+  const flag = isShared ? `--initial ${quoteForPosixShell(JSON.stringify(first))}` : '--initial';
   return [
-    describeChangedType(reads, history) ??
+    describeChangedType(first, history) ??
       (culprits.size > 0 && isOpen('initial') && `the store is taken to start empty; if it did not, pass ${flag}`),
     has('nil-after-write') &&
       isOpen('nilReads') &&
@@ -42,16 +52,8 @@ export function listAssumptions(history: OperationColumns, verdict: Verdict, req
   ].flatMap((note) => note || []);
 }
 
-/** Includes the value if each of these reads found one value, the same for all. */
-function formatInitialFlag(reads: readonly Operation[]): string {
-  const [first, ...others] = reads.flatMap(listReads).map(([, value]) => value);
-  const isClear = first !== undefined && others.every((value) => sameJson(value, first));
-  return isClear ? `--initial ${quoteForPosixShell(JSON.stringify(first))}` : '--initial';
-}
-
 /** A client may write 41 and read "41". */
-function describeChangedType(reads: readonly Operation[], history: OperationColumns): string | null {
-  const [, found] = reads.flatMap(listReads)[0] ?? [];
+function describeChangedType(found: Json | undefined, history: OperationColumns): string | null {
   if (typeof found !== 'number' && !(typeof found === 'string' && found === String(Number(found)))) return null;
   const twin = typeof found === 'number' ? String(found) : Number(found);
   const writes = (operations: readonly Operation[], matches: (value: unknown) => boolean): boolean =>

@@ -7,8 +7,6 @@ import { interpretHistory } from '../../history/files/interpret.ts';
 import { PARSE_SUMMARY_BY_ERROR, type ReadHistoryOptions } from '../../history/files/read-history.ts';
 import { recoverPollResults } from '../../history/files/recover-polls.ts';
 import { findTestDescription, type TestDescription } from '../../history/files/test-description.ts';
-import { parseColumns } from '../../history/formats/dialect/columns.ts';
-import { requireNoUnknownWords } from '../../history/formats/doubts/unknown-words.ts';
 import type { RawHistory } from '../../history/formats/file-history.ts';
 import { HistoryError } from '../../history/formats/format.ts';
 import { parseExpectation } from '../expectations.ts';
@@ -28,7 +26,6 @@ export async function checkRun(
 ): Promise<CheckedFile> {
   const run = await read(requested);
   try {
-    if (run.unread !== undefined) requireNoUnknownWords(run.unread, parseColumns(requested.columns), name);
     // Only a history that Ordeal exported has `judging`, the options with which to judge it.
     const description = (requested.model ?? 'auto') === 'auto' && !run.judging ? findTestDescription(path) : null;
     const interpreted = interpretHistory(run, { ...requested, ...description }, name);

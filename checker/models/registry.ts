@@ -280,9 +280,7 @@ function detectModel(operations: readonly Operation[]): HistoryModel | WholeMode
   if (used.every(isRead) && operations.some(({ result }) => typeof result === 'object' && result !== null))
     throw new ModelError('reads alone do not show what the store holds: name its model, as in --model bank');
   const candidates = LINEARIZABLE_MODELS.filter((model) => used.every((f) => supportsFunction(model, f)));
-  const fitting =
-    candidates.find((model) => model.recognises?.(operations) ?? true) ??
-    detectDespiteMalformed(candidates, operations);
+  const fitting = candidates.find((model) => model.recognises?.(operations) ?? true);
   if (fitting !== undefined) return fitting;
   const knowing = [...LINEARIZABLE_MODELS, ...WHOLE_MODELS].find((model) => used.every((f) => findModelName(model, f)));
   if (candidates.length === 0 && knowing !== undefined) {
@@ -293,20 +291,6 @@ function detectModel(operations: readonly Operation[]): HistoryModel | WholeMode
   if (error !== null) throw error;
   const unsupported = operations.find(({ f }) => !OFFERED_MODELS.some((model) => findModelName(model, f)));
   throw new ModelError(describeUnknownFunctions(used), unsupported?.index ?? null);
-}
-
-/** The model that recognises the well-formed answers, if over twice as many answers fit it as fit any other. */
-function detectDespiteMalformed(
-  models: readonly HistoryModel[],
-  operations: readonly Operation[],
-): HistoryModel | undefined {
-  const candidates = models.flatMap((model) => {
-    const { wellFormed } = separateMalformed(model, operations);
-    const fitting = wellFormed.filter(({ f, outcome, result }) => isReadOnly(f) && outcome === 'ok' && result !== null);
-    return model.recognises?.(wellFormed) ? [{ model, fitting: fitting.length }] : [];
-  });
-  const [best, runnerUp] = candidates.sort((a, b) => b.fitting - a.fitting);
-  return best !== undefined && best.fitting > 2 * (runnerUp?.fitting ?? 0) ? best.model : undefined;
 }
 
 /** The maximum number of functions listed in the error when no model fits. */
@@ -343,7 +327,10 @@ function combineModelErrors(models: readonly HistoryModel[], operations: readonl
   const first = errors[0];
   if (first === undefined) return null;
   const details = errors.map(({ model, error }) => `by the model ${model}, ${error.message}`).join('; ');
-  return new ModelError(`no model can judge this history: ${details}`, first.error.operation);
+  return new ModelError(
+    `no model can judge this history: ${details}; to judge the other answers, name one with --model`,
+    first.error.operation,
+  );
 }
 
 function findFirstError(model: HistoryModel, operations: readonly Operation[]): ModelError | null {

@@ -28,7 +28,7 @@ import { ProvisionalCalls } from './replies/provisional-calls.ts';
 import { resolveReplies } from './replies/resolve.ts';
 import { isConditional, isKnownFunction, readResult, SIGNAL } from './replies/signals.ts';
 import { HTTP_OK, isOutcomeWordOr200 } from './replies/statuses.ts';
-import { isNotFoundWord } from './workloads/conventions.ts';
+import { isLargeFloat, isNotFoundWord } from './workloads/conventions.ts';
 
 /** For these functions, a value of "" means that there is no argument. */
 const FUNCTIONS_WITHOUT_TEXT: ReadonlySet<string> = new Set(['delete', 'acquire', 'release', 'inc', 'dec', 'generate']);
@@ -76,7 +76,7 @@ export class CallRewriter extends ProvisionalCalls implements CallReader {
         .error(
           `${shortJson(invokedValue)} is a [key value] tuple, but the operation on ${formatLocation(keylessLine)} has no key: add it`,
         )
-        .advising(', or pass --no-tuples');
+        .advising(', or pass --no-tuples', { tuples: false });
     const f = name !== 'txn' && isStepList(argument) ? 'txn' : name;
     if (f !== name) {
       this.builder.audit.assume(TAKEN_AS_TXN_NOTE, this.fields.line);
@@ -106,9 +106,10 @@ export class CallRewriter extends ProvisionalCalls implements CallReader {
     return reported;
   }
 
-  #noteAnswer({ f, outcome, result, error }: MutableOperation): void {
+  #noteAnswer({ f, value, outcome, result, error }: MutableOperation): void {
     const { answers } = this;
     if (error !== null && isRead(f) && parseOutcome(error) === 'absent') answers.add('missing key');
+    if (isLargeFloat(value) || isLargeFloat(result)) answers.add('large float');
     if (result === null) {
       if (outcome === 'ok' && f === 'get') answers.add('nil');
       return;

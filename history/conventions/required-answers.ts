@@ -5,11 +5,15 @@
 
 import { declaresRole } from '../declarations/questions.ts';
 import type { RawHistory } from '../formats/file-history.ts';
+import type { Json, Operation } from '../operation.ts';
+import { isRead } from '../operation-names.ts';
 
 const answersByRole = declaresRole('asks', 'issues');
+/** Their answer is optional, and is judged if there is one. On a lost key it equals the argument. */
+const ACCUMULATING = ['inc', 'dec', 'append'];
 
 /** Changes the operations in place, and returns notes for the user. */
-export function resolveEchoes({ echoes, functions, reading }: RawHistory, model: string): string[] {
+export function resolveEchoes({ echoes, operations, functions, reading }: RawHistory, model: string): string[] {
   // An export states each answer that equals its argument.
   if (echoes === undefined || reading?.records === 'own events') return [];
   const isLog = model === 'log' || functions.has('poll');
@@ -22,8 +26,22 @@ export function resolveEchoes({ echoes, functions, reading }: RawHistory, model:
   if (echoes.hasAnswers('inc') || echoes.hasAnswers('dec')) for (const f of ['inc', 'dec']) echoes.takeAsAnswers(f);
   echoes.takeAsAnswers('echo');
   return [...echoes.calls].flatMap(([f, calls]) => {
-    if (!mustAnswer(f)) return [];
-    echoes.takeAsAnswers(f);
-    return calls.length > 1 ? `every completion of ${f} repeats its argument, which is taken as its answer` : [];
+    const fact = `every completion of ${f} repeats its argument`;
+    if (mustAnswer(f)) {
+      echoes.takeAsAnswers(f);
+      return calls.length > 1 ? `${fact}, which is taken as its answer` : [];
+    }
+    return ACCUMULATING.includes(f) && !showsAccumulation(operations)
+      ? `${fact}, so it is taken to have no answer; if these are answers, put them in a field "result"`
+      : [];
+  });
+}
+
+/** Whether some read found more than a single argument. In most histories, one of the first reads does. */
+function showsAccumulation(operations: readonly Operation[]): boolean {
+  const args = new Set<Json>();
+  return operations.some(({ f, value, result }) => {
+    args.add(value);
+    return isRead(f) && Boolean(result) && !args.has(result);
   });
 }

@@ -5,9 +5,11 @@
 
 import type { OperationColumns } from '../columns.ts';
 import { createBuiltInRules, type RunRules } from '../conventions/built-in-rules.ts';
+import { parseColumns } from '../formats/dialect/columns.ts';
 import { isEventDialect } from '../formats/dialect/dialect.ts';
+import { requireNoUnknownWords } from '../formats/doubts/unknown-words.ts';
 import { listUnjudgedFields, type RawHistory, type ReadHistory } from '../formats/file-history.ts';
-import { HistoryError } from '../formats/format.ts';
+import { HistoryError, type ParserOptions } from '../formats/format.ts';
 import { LITERAL_RULES } from '../formats/literal.ts';
 import { FORMATS } from '../formats/registry.ts';
 
@@ -29,12 +31,13 @@ export const chooseRules = (model: unknown = 'auto'): RunRules =>
 /** Changes the operations in place. Throws HistoryError, which starts with `name`. */
 export function interpretHistory(
   raw: RawHistory,
-  options: { readonly format?: string; readonly model?: unknown; readonly expect?: readonly string[] },
+  options: ParserOptions & { readonly format?: string; readonly model?: unknown; readonly expect?: readonly string[] },
   name?: string,
 ): ReadHistory<OperationColumns> {
   const { format: requestedFormat = 'auto', model, expect = [] } = options;
   const { reading: dialect } = raw;
   try {
+    if (raw.unread !== undefined) requireNoUnknownWords(raw.unread, parseColumns(options.columns));
     // These fields are working data of the reader, and are left out of the result.
     const { functions, unread, answers, echoes, clearedBlanks, ...history } = chooseRules(model).finishRun(raw, expect);
     const notes = [...history.notes];

@@ -117,8 +117,8 @@ function requireConsistentKeys(files: readonly NamedHistory[]): void {
   );
   if (keyed && plain)
     throw new HistoryError(`the values of ${keyed.path} seem to hold keys, and those of ${plain.path} do not`)
-      .advising('; if all do, pass --tuples')
-      .advising('; if none do, pass --no-tuples');
+      .advising('; if all do, pass --tuples', { tuples: true })
+      .advising('; if none do, pass --no-tuples', { tuples: false });
 }
 
 /** One client's answers may all be 0 or "". They are answers if the same function returns values in another file. */

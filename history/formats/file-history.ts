@@ -37,7 +37,7 @@ export interface ReadHistory<Operations = Operation[]> {
 export type ParsedHistory = Omit<ReadHistory, 'format' | 'initialUnknown'>;
 
 /** The kinds of answers that some convention is about. One that no record has is not looked for again. */
-export type AnswerKind = 'status' | 'blank' | 'missing key' | 'not-found word' | 'nil';
+export type AnswerKind = 'status' | 'blank' | 'missing key' | 'not-found word' | 'nil' | 'large float';
 
 /**
  * Operations as their files state them, before `interpretHistory`. `functions` maps the files' function names to the

@@ -2,23 +2,33 @@
 
 import { formatLocation, type Location, toLine } from './location.ts';
 
+/** Flags that may make a rejected file readable. `text` names them, and continues the error's sentence. */
+export interface Advice {
+  readonly text: string;
+  readonly flags: ParserOptions;
+}
+
 /** The error for an invalid file. It gives the file, the line, the problem and what was expected. */
 export class HistoryError extends Error {
   override readonly name = 'HistoryError';
   readonly line: number | null;
   readonly location: Location | null;
+  /** The message without its line and its advice. */
+  readonly problem: string;
   /** The message without its line. */
   what: string;
+  readonly advice: Advice[] = [];
 
   constructor(message: string, location: Location | null = null) {
     super(location === null ? message : `${formatLocation(location)}: ${message}`);
     this.line = toLine(location);
     this.location = location;
-    this.what = message;
+    this.problem = this.what = message;
   }
 
   /** Continues the message with a remedy. */
-  advising(text: string): this {
+  advising(text: string, flags: ParserOptions): this {
+    this.advice.push({ text, flags });
     this.what += text;
     this.message += text;
     return this;

@@ -131,7 +131,7 @@ class LiteralCalls implements CallReader {
     for (const meaning of ['absent', 'fail'] as const) {
       const columns = formatMark({ meaning, field, word: toMarkWord(word, key), functions: [f] });
       const purpose = meaning === 'absent' ? 'to give your model the answer null' : 'to leave such calls out';
-      error.advising(`; ${purpose}, pass ${formatColumnsOption(columns)}`);
+      error.advising(`; ${purpose}, pass ${formatColumnsOption(columns)}`, { columns });
     }
     return error;
   }
@@ -196,7 +196,7 @@ class LiteralCalls implements CallReader {
       const meaning = isAboutKey ? 'absent' : 'refused';
       const columns = formatMark({ meaning, field: name, word: toMarkWord(flags[index]), functions: [f] });
       const advice = `; to give it ${isAboutKey ? null : false}, pass ${formatColumnsOption(columns)}`;
-      throw error.advising(advice);
+      throw error.advising(advice, { columns });
     }
   }
 

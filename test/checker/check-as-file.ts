@@ -1,4 +1,4 @@
-/** Takes a history through all that `ordeal check` does: parsing, judging, trying other readings, and wording. */
+/** Takes a history through all that `ordeal check` does: parsing, judging and wording. */
 
 import { Readable } from 'node:stream';
 import { checkRun } from '../../checker/files/check-run.ts';

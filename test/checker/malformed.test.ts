@@ -127,9 +127,10 @@ describe.each(['set', 'counter'])('a %s with a loss and a malformed answer', (mo
   const history = playMoves(SUBJECTS[model] as ModelSubject, ['look', 'change', 'forget']);
   const recorded = garbleAnswers(history, [history[1]]);
 
-  it('is recognised in a file, and is a violation', async () => {
+  it('is a violation in a file, once the user names the model', async () => {
     const read = await readHistory(Readable.from(writeNdjson(recorded)));
-    expect(await checkHistory('file', read, {})).toMatchObject({ outcome: 'violation', model });
+    expect((await checkHistory('file', read, {})).error).toContain('name one with --model');
+    expect(await checkHistory('file', read, { model })).toMatchObject({ outcome: 'violation', model });
   });
 
   it('is caught while the trial runs', async () => {

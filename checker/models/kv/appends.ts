@@ -12,6 +12,9 @@ import { resolveInitial } from '../initial-values.ts';
 import { tryMeaning } from '../try-meaning.ts';
 import { SHORT_HISTORY_MAX, valueWrittenBy } from './answers.ts';
 
+/** So many different texts may end in each other by chance. */
+const REPEATS_BY_CHANCE = 4;
+
 const isAnsweredAppend = ({ f, outcome, value }: Operation): boolean =>
   f === 'append' && outcome === 'ok' && typeof value === 'string';
 
@@ -28,6 +31,8 @@ export function interpretAppendAnswers(
   const misfitShare = texts.filter(({ value, result }) => !`${result}`.endsWith(`${value}`)).length / texts.length;
   const isShort = recorded.length <= SHORT_HISTORY_MAX;
   const isEvident = misfitShare > (isShort ? 0.5 : 0.1);
+  // Only texts that repeat leave the meaning open.
+  if (!isEvident && new Set(texts.map(({ value }) => value)).size > texts.length / 2 + REPEATS_BY_CHANCE) return null;
 
   const unclear = findUnclearBlanks(recorded, appends);
   const operations = recorded.map((operation) => {

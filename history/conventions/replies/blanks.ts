@@ -4,7 +4,9 @@
  * data.
  */
 
+import { addColumnsAdvice } from '../../formats/dialect/columns.ts';
 import { isBlank } from '../../formats/dialect/vocabulary.ts';
+import { HistoryError, shortJson } from '../../formats/format.ts';
 import { FINAL_READ, isRecord, type Json } from '../../operation.ts';
 import { returnsFoundValue } from '../../operation-names.ts';
 import type { ProvisionalCalls } from './provisional-calls.ts';
@@ -54,16 +56,31 @@ export function clearMetadataOnlyResults(calls: ProvisionalCalls, ignoredFields:
 /**
  * A file puts the value read either in its result field or in its value field. If only the value field ever has data,
  * it becomes each read's result. If the result field has data, a read without that field returned null, unless the
- * blank in its value field was really written.
+ * blank in its value field was really written. Throws HistoryError if the result field seems to hold unknown statuses.
  */
-export function chooseReadResultField(calls: ProvisionalCalls): void {
+export function chooseReadResultField(calls: ProvisionalCalls, resultName: string): void {
   const { replies } = calls;
   if (replies.valueFields.length === 0 && !calls.answers.has('blank')) return;
   // A log's poll has an argument, but is still called dequeue here.
   const hasPolls = [...calls.builder.functions.keys()].some((name) => /poll/i.test(String(name)));
   const reads = findOkPositions(calls, (f) => returnsFoundValue(f) && !(hasPolls && f === 'dequeue'));
   const recordHasResultField = (position: number): boolean => replies.has(position, SIGNAL.hasResultField);
-  const written = createWrittenValueSet(calls.operations);
+  const { operations } = calls;
+  const written = createWrittenValueSet(operations);
+  const misread = reads.find(
+    (position) => written.has(replies.valueFields[position] ?? null) && !isBlank(replies.valueFields[position]),
+  );
+  const word = misread === undefined ? null : calls.at(misread).result;
+  if (
+    typeof word === 'string' &&
+    word !== '' &&
+    !written.has(word) &&
+    operations.some(({ f, result }) => isUpdate(f) && result === word)
+  ) {
+    const line = calls.builder.completionLines.at(misread as number);
+    const error = new HistoryError(`"${resultName}" is ${shortJson(word)} on reads and updates alike`, line);
+    throw addColumnsAdvice(error, '; if it holds outcomes, pass', [['outcome', resultName]]);
+  }
   const isDataInResultField = reads.some(
     (position) => recordHasResultField(position) && !isBlank(calls.at(position).result),
   );

@@ -26,7 +26,7 @@ export function resolveReplies(calls: ProvisionalCalls, parseSummary: ParseSumma
   if (isFromOtherTool && fields.result !== undefined) {
     if (calls.answers.has('status')) resolveStatusResults(calls, fields.result[0] as string);
     clearMetadataOnlyResults(calls, parseSummary.ignoredFields);
-    chooseReadResultField(calls);
+    chooseReadResultField(calls, fields.result[0] as string);
   }
   if (isFromOtherTool) clearBlankResults(calls);
   resolveFlags(calls, parseSummary);

@@ -167,6 +167,19 @@ function stripFieldColons(json: Json): Json {
   );
 }
 
+export const isLargeFloat = (value: unknown): value is number =>
+  typeof value === 'number' && Math.abs(value) >= 2 ** 53;
+
+/** An integer from 2^53 on is held as text, so a float of the same value, such as 1e18, must become one too. */
+const LARGE_FLOATS: Convention = {
+  apply(operation) {
+    const text = JSON.stringify([operation.value, operation.result], (_, part) =>
+      isLargeFloat(part) ? `${BigInt(part)}N` : part,
+    );
+    [operation.value, operation.result] = JSON.parse(text);
+  },
+};
+
 /** In a history with one of these, `poll` reads a log. Elsewhere it is a synonym of `dequeue`. */
 const LOG_FUNCTIONS = ['send', 'append', 'assign', 'subscribe', 'txn'];
 const NO_VALUES = 'says what it wrote: add a column or field "value", or name it with --columns value=…';
@@ -191,6 +204,7 @@ export function applyConventions(history: RawHistory, mayBeSet: boolean): string
     ? []
     : [
         ...(history.answers?.has('not-found word') ? [detectNotFoundWords] : []),
+        ...(history.answers?.has('large float') ? [() => LARGE_FLOATS] : []),
         detectReturnedTotals,
         detectEnvelopes,
         ...(mayBeSet ? [detectWritesAsSet] : []),

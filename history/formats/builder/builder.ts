@@ -199,7 +199,9 @@ export abstract class HistoryBuilder {
   createShapeError(what: string, line = this.fields.line): HistoryError {
     const { shape } = this.dialect;
     const error = new HistoryError(`${what}, but every value in this file needs ${describeShape(shape)}`, line);
-    return shape.packing === 'tuple' ? error.advising('; if it has no keys, pass --no-tuples') : error;
+    return shape.packing === 'tuple'
+      ? error.advising('; if it has no keys, pass --no-tuples', { tuples: false })
+      : error;
   }
 
   /** For files that give each operation's index. */

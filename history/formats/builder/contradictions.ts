@@ -93,7 +93,7 @@ export function requireConsistentResult(
     ? `a ${excerpt(f)} that is ok has the "value" ${shortJson(value)} and the "result" ${shortJson(result)}`
     : `:ok of :${f} ${shortJson(result)}, whose invocation${process < 0 ? '' : ` of process ${process}`} has the value ${shortJson(value)}`;
   const error = new HistoryError(`${found}; expected ${alternatives}${expected}`, line);
-  throw mayBeTuples ? error.advising(', unless values are [key value] tuples: --tuples') : error;
+  throw mayBeTuples ? error.advising(', unless values are [key value] tuples: --tuples', { tuples: true }) : error;
 }
 
 function contradicts(f: string, argument: Json, result: Json): boolean {

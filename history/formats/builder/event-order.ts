@@ -81,7 +81,7 @@ export class EventOrder {
       throw new HistoryError(
         'times run backwards, and contradict the order of the operations: sort the events by time',
         this.#firstBackwardsLine,
-      ).advising(', or pass --columns time=none if they are in the right order');
+      ).advising(', or pass --columns time=none if they are in the right order', { columns: 'time=none' });
     let last = Number.NEGATIVE_INFINITY;
     let adjustedCompletionTime = Number.NEGATIVE_INFINITY;
     let recordedCompletionTime = Number.NaN;

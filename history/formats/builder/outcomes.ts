@@ -16,8 +16,7 @@ import {
   type ReportedOutcome,
   saysFailed,
 } from '../dialect/vocabulary.ts';
-import { sanitiseFieldName } from '../doubts/marks.ts';
-import { createUnknownStatusError } from '../doubts/unknown-words.ts';
+import { addIgnoreAdvice, createUnknownStatusError } from '../doubts/unknown-words.ts';
 import { canonicalJson } from '../syntax/map-keys.ts';
 
 export const NO_REASON_NOTE = 'operations that report no success and no reason, taken to have an unknown outcome';
@@ -69,9 +68,8 @@ export function readStatus(fields: RecordFields): ReportedOutcome | null {
   const word = fields.values[column.at] as Json;
   const reported = parseOutcome(word);
   if (reported !== undefined) return reported;
-  throw createUnknownStatusError(column.name, word, fields.record[FIELD.key], fields.line).advising(
-    `; if the field means nothing, pass --columns outcome=none,ignore=${sanitiseFieldName(column.name)}`,
-  );
+  const error = createUnknownStatusError(column.name, word, fields.record[FIELD.key], fields.line);
+  throw addIgnoreAdvice(error, column.name, 'outcome=none,');
 }
 
 /** A status such as "ErrGone", which says only that something went wrong. */

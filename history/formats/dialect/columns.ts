@@ -57,7 +57,7 @@ export function formatColumnsOption(names: ColumnMapping | string): string {
 
 /** Ends an error's message with `lead` and the option for these names. */
 export const addColumnsAdvice = <E extends HistoryError>(error: E, lead: string, names: ColumnMapping): E =>
-  error.advising(`${lead} ${formatColumnsOption(names)}`);
+  error.advising(`${lead} ${formatColumnsOption(names)}`, { columns: formatColumns(names) });
 
 /** Adds the option for an unread field that may name the client. */
 export function addClientAdvice(

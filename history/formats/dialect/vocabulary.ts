@@ -96,8 +96,6 @@ export const STATUSES = buildSynonymMap<OperationOutcome>({
 const NO_ANSWER =
   /time.?out|timed.?out|deadline|conn|socket|network|host|pipe|\beof\b|unavailable|unreachable|leader|quorum|cancel|^\W*(?:info|unknown|indeterminate|uncertain|ambiguous|(?:err)?maybe|pending|3\d\d|408|499|5\d\d)\b/i;
 
-export const saysNoAnswer = (text: string): boolean => NO_ANSWER.test(text);
-
 /**
  * Whether an error is known to mean either "no reply" or a definite outcome. False for "ErrGone", which might mean "not
  * found".

@@ -8,7 +8,7 @@ import type { Json, Operation } from '../../operation.ts';
 import { isRead, putsValue, returnsFoundValue } from '../../operation-names.ts';
 import { addColumnsAdvice } from '../dialect/columns.ts';
 import { type Columns, normaliseName } from '../dialect/field-names.ts';
-import { isGenericStatus } from '../dialect/vocabulary.ts';
+import { isGenericStatus, parseOutcome } from '../dialect/vocabulary.ts';
 import { HistoryError } from '../format.ts';
 import { findPositions, hasContent, type UnreadField } from './unread-fields.ts';
 
@@ -49,6 +49,11 @@ export function requireNoMissingField(
     ['expected', 'no cas has an expected value', findFillers(isSwap, ({ value }) => !Array.isArray(value))],
     ['key', 'no operation has a key', isKeyless ? fields.filter((field) => looksLikeKey(field, operations)) : []],
   ] as const;
+  const [target] = findFillers(isSwap, ({ value }) => Array.isArray(value) && value[1] === null).filter(
+    ({ atInvocation }) => operations.every((call, at) => isSwap(call) || !hasContent(atInvocation[at])),
+  );
+  if (target !== undefined)
+    throw new HistoryError(`no cas has a new value; if "${target.name}" holds it, return [expected, new] from a --map`);
   for (const [role, problem, candidates] of gaps) {
     if (columns[role] !== undefined || candidates.length === 0) continue;
     const error = new HistoryError(problem);
@@ -65,6 +70,7 @@ function looksLikeKey({ atInvocation, atCompletion }: UnreadField, operations: r
   for (let at = 0; at < operations.length; at++) {
     const value = atInvocation[at] ?? null;
     if (typeof value === 'boolean' || typeof value === 'object' || (atCompletion[at] ?? value) !== value) return false;
+    if (typeof value === 'string' && parseOutcome(value) === 'ok') return false;
     values.add(value);
   }
   return values.size > 1 && values.size < operations.length;

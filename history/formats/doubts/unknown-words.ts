@@ -3,7 +3,8 @@
  * takes all files of the run together, because a client that only writes does not show which word means success.
  */
 
-import type { Json, Operation } from '../../operation.ts';
+import type { OperationColumns } from '../../columns.ts';
+import { isRecord, type Json, type Operation } from '../../operation.ts';
 import { hasRole, returnsFoundValue } from '../../operation-names.ts';
 import { type ColumnsFlag, formatColumnsOption } from '../dialect/columns.ts';
 import { FIELD } from '../dialect/field-names.ts';
@@ -11,8 +12,8 @@ import type { RecordFields } from '../dialect/fields.ts';
 import {
   EXPECTED_OUTCOME,
   isUnderstoodError,
+  parseOutcome,
   saysFailed,
-  saysNoAnswer,
   standardFunctionName,
 } from '../dialect/vocabulary.ts';
 import { HistoryError, shortJson } from '../format.ts';
@@ -50,21 +51,31 @@ const ORDINARY_NAME =
 const GENERIC_ERROR = /^(?:error|fail|failed|failure|no|false|f|ok)$/i;
 
 const isConditional = hasRole('tries');
+const returnsData = hasRole('reads', 'takes', 'issues', 'asks');
 
-function describeMarks(mark: Omit<OutcomeMark, 'meaning'>, meanings: readonly MarkMeaning[]): string {
-  const describe = (meaning: MarkMeaning): string =>
-    `; if it means "${MEANINGS[meaning]}", pass ${formatColumnsOption(formatMark({ ...mark, meaning }))}`;
-  return meanings.map(describe).join('');
+/** Offers a mark for the likeliest meanings of a word, and names the others. */
+function addMarkAdvice(error: HistoryError, mark: Omit<OutcomeMark, 'meaning'>, meanings: readonly MarkMeaning[]) {
+  const others = Object.keys(MEANINGS).filter((meaning) => !meanings.includes(meaning as MarkMeaning));
+  for (const meaning of meanings) {
+    const columns = formatMark({ ...mark, meaning });
+    const rest = meaning === meanings.at(-1) ? ` (or ${others.join(', ')})` : '';
+    error.advising(`; if it means "${MEANINGS[meaning]}", pass ${formatColumnsOption(columns)}${rest}`, { columns });
+  }
+  return error;
+}
+
+export function addIgnoreAdvice(error: HistoryError, field: string, otherColumns = ''): HistoryError {
+  const columns = `${otherColumns}ignore=${sanitiseFieldName(field)}`;
+  return error.advising(`; if the field means nothing, pass --columns ${columns}`, { columns });
 }
 
 /** For an unknown word in the field that holds the outcomes. */
 export function createUnknownStatusError(field: string, value: Json, key: Json | undefined, line: Location) {
-  const marks = describeMarks({ field, word: toMarkWord(value, key) }, ['ok', 'info']);
-  const what = `"${field}" is ${shortJson(value)}; expected ${EXPECTED_OUTCOME}`;
-  return new HistoryError(`${what}${marks} (a word can also be fail, absent or refused)`, line);
+  const error = new HistoryError(`"${field}" is ${shortJson(value)}; expected ${EXPECTED_OUTCOME}`, line);
+  return addMarkAdvice(error, { field, word: toMarkWord(value, key) }, ['ok', 'info']);
 }
 
-/** Collects the errors that are not known to mean "no answer". */
+/** Collects the errors whose meaning is not known. */
 export class UnknownErrors {
   readonly found = new Map<string, UnknownError>();
 
@@ -74,9 +85,11 @@ export class UnknownErrors {
     const isStated = fields.declaredOutcome !== undefined || record[FIELD.type] === 'fail';
     if (isStated || saysFailed(record[FIELD.failed]) || this.found.size > ERRORS_MAX) return;
     const reported = [FIELD.error, FIELD.outcome, FIELD.type].map((slot) => record[slot] ?? '');
-    const isKnown = returnsFoundValue(f) ? isUnderstoodError : saysNoAnswer;
     const textOf = (value: Json): string => (typeof value === 'object' ? JSON.stringify(value) : String(value));
-    if (reported.some((value) => !GENERIC_ERROR.test(textOf(value)) && value !== '' && isKnown(textOf(value)))) return;
+    if (
+      reported.some((value) => !GENERIC_ERROR.test(textOf(value)) && value !== '' && isUnderstoodError(textOf(value)))
+    )
+      return;
     for (const slot of [FIELD.error, FIELD.outcome])
       visitNested(fields.nameOf(slot), record[slot], (field, value = null) => {
         if (typeof value === 'object' || !hasContent(value) || GENERIC_ERROR.test(String(value))) return;
@@ -86,8 +99,8 @@ export class UnknownErrors {
   }
 }
 
-/** Throws HistoryError, which starts with `name`. Call this before `interpretHistory`, which renames functions. */
-export function requireNoUnknownWords(unread: UnreadData, { marks, ignored }: ColumnsFlag, name: string): void {
+/** Throws HistoryError. Call this before the conventions rename functions. */
+export function requireNoUnknownWords(unread: UnreadData, { marks, ignored }: ColumnsFlag): void {
   const { operations, fields, errors } = unread;
   const isIgnored = (field: string): boolean => ignored.some((other) => matchesFieldName(field, other));
   const marksOf = (field: string) => marks.filter((mark) => matchesFieldName(field, mark.field));
@@ -99,7 +112,7 @@ export function requireNoUnknownWords(unread: UnreadData, { marks, ignored }: Co
     fields
       .values()
       .filter((field) => !isOrdinary(field))
-      .map((field) => findOddWord(field, operations.objects, marksOf(field.name)))
+      .map((field) => findOddWord(field, operations, marksOf(field.name)))
       .find((found) => found !== undefined);
   if (doubt === undefined) return;
   const { field, value, word, f, position } = doubt;
@@ -108,46 +121,56 @@ export function requireNoUnknownWords(unread: UnreadData, { marks, ignored }: Co
   // Other functions may leave the field blank because they do not use it.
   const mark = { field, word: word === '*' ? undefined : word, functions: isBlankWord(word) ? [f] : undefined };
   const what = `"${field}" of this ${f} is ${word === NO_WORD ? 'empty' : shortJson(value)}, which may be its outcome`;
-  const ignore = `; if the field means nothing, pass --columns ignore=${sanitiseFieldName(field)}`;
-  throw new HistoryError(what + describeMarks(mark, ['info', answer]) + ignore, line).in(file).in(name);
+  throw addIgnoreAdvice(addMarkAdvice(new HistoryError(what, line), mark, ['info', answer]), field).in(file);
 }
 
 const isOrdinary = (field: UnreadField): boolean =>
-  isRequestField(field) || isDataName(field.name) || ORDINARY_NAME.test(splitIntoWords(field.name).at(-1) ?? '');
+  isDataName(field.name) ||
+  ORDINARY_NAME.test(splitIntoWords(field.name).at(-1) ?? '') ||
+  field.atCompletion.some(isLabel) ||
+  isRequestField(field);
 
-/** The name of a machine or a request, such as "n2" or "10.0.0.1:2379", or a measurement. Codes have capitals. */
-const isLabel = (value: Json): boolean =>
+/** An object, a measurement, or the name of a machine or a request: "n2", "10.0.0.1:2379". Codes have capitals. */
+const isLabel = (value: Json = null): boolean =>
   typeof value === 'string'
     ? !/\s|^[A-Z]+\d*$|^\d{1,3}$/.test(value) && /\d|^.$/.test(value)
-    : typeof value === 'number' && !Number.isInteger(value);
+    : isRecord(value) || (typeof value === 'number' && !Number.isInteger(value));
+
+const reportsFailure = (value: Json): boolean => typeof value === 'string' && (parseOutcome(value) ?? 'ok') !== 'ok';
 
 /**
  * A read that returned a value has certainly succeeded. So a word is odd if no such read has it, and it sets some
- * successful calls of a function apart from the others.
+ * successful calls of a function apart from the others, or reports a failure.
  * @param marks those that `--columns` has for this field
  */
 function findOddWord(
   { name, atCompletion }: UnreadField,
-  operations: readonly Operation[],
+  operations: OperationColumns,
   marks: readonly OutcomeMark[],
 ): UnknownError | undefined {
-  const calls = operations.flatMap(({ f, key, outcome, result }, position) => {
+  const calls = Array.from({ length: operations.length }, (_, position) => position).flatMap((position) => {
+    const { f, key, outcome, result } = operations.at(position);
     const value = atCompletion[position] ?? null;
     const word = toMarkWord(value, key);
     const { meaning } = marks.find((mark) => isMarkOf(mark, word, standardFunctionName(f))) ?? {};
     if (outcome !== 'ok' || (meaning ?? 'ok') !== 'ok' || (isConditional(f) && result === false)) return [];
-    const isProven = meaning === 'ok' || (returnsFoundValue(f) && hasContent(result));
+    const isProven = meaning === 'ok' || (returnsData(f) && hasContent(result));
     return { field: name, value, word, f, position, isProven };
   });
-  if (calls.some(({ value }) => isLabel(value))) return undefined;
   if (new Set(calls.map(({ word }) => word)).size > CODES_MAX)
-    for (const call of calls) if (hasContent(call.value)) call.word = '*';
-  const proven = new Set(calls.filter(({ isProven }) => isProven).map(({ word }) => word));
+    for (const call of calls) if (hasContent(call.value) || typeof call.value === 'number') call.word = '*';
+  // If the user has named the word for success, a blank proves nothing: reads may not use the field.
+  const hasOkMark = marks.some(({ meaning }) => meaning === 'ok');
+  const proven = new Set(
+    calls.flatMap(({ isProven, word }) => (isProven && !(hasOkMark && isBlankWord(word)) ? word : [])),
+  );
   for (const peers of Map.groupBy(calls, ({ f }) => f).values()) {
     const byWord = [...Map.groupBy(peers, ({ word }) => word)].sort(([, a], [, b]) => b.length - a.length);
     const shared = byWord.filter(([word]) => proven.has(word) && !isBlankWord(word));
     const [success] = shared[0] ?? byWord.find(([word]) => proven.has(word)) ?? byWord[0] ?? [];
-    const odd = byWord.find(([word]) => word !== success && !proven.has(word))?.[1][0];
+    const odd = peers.find(
+      ({ isProven, word, value }) => !isProven && !proven.has(word) && (word !== success || reportsFailure(value)),
+    );
     // Numbers are codes only beside one of the usual codes of success.
     const areCounts = peers.every(({ value }) => typeof value === 'number' && value !== 0 && value !== 200);
     if (odd !== undefined && shared.length < 2 && !areCounts) return odd;

@@ -4,7 +4,7 @@
  */
 
 import { OperationColumns } from '../../columns.ts';
-import type { Json, Operation } from '../../operation.ts';
+import { isRecord, type Json, type Operation } from '../../operation.ts';
 import type { RecordFields } from '../dialect/fields.ts';
 import type { Location } from '../location.ts';
 import { matchesFieldName, visitNested } from './marks.ts';
@@ -94,10 +94,10 @@ const OBJECT: Json = {};
 const LIST: Json = [null];
 const EMPTY_LIST: Json = [];
 
-/** Replaces a list or object, which would take too much memory, by one that stands for all. */
+/** Replaces a list or an object by a placeholder, to save memory. A list of objects counts as an object. */
 function collapseValue(value: Json = null): Json {
   if (typeof value !== 'object' || value === null) return value;
-  return !Array.isArray(value) ? OBJECT : value.length === 0 ? EMPTY_LIST : LIST;
+  return !Array.isArray(value) || isRecord(value[0]) ? OBJECT : value.length === 0 ? EMPTY_LIST : LIST;
 }
 
 /** An object whose names are data would add fields without end. */

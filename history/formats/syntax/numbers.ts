@@ -29,18 +29,13 @@ export function parseEdnNumber(token: string): number | string | null {
     return Number.isSafeInteger(integer) ? integer + 0 : `${minus}${whole}N`;
   }
   const number = Number(token.endsWith('M') ? token.slice(0, -1) : token);
-  if (exact === undefined) return Number.isFinite(number) ? toTextIfLarge(number) : null;
+  if (exact === undefined) return Number.isFinite(number) ? number : null;
   const digits = (whole + (fraction ?? '').slice(1)).replace(/^0+|0+$/g, '');
   // A decimal zero has no sign.
   if (digits === '') return 0;
-  if (digits.length <= DOUBLE_DIGITS && Math.abs(Number(exponent ?? 0)) + whole.length < EXPONENT_MAX)
-    return toTextIfLarge(number);
+  if (digits.length <= DOUBLE_DIGITS && Math.abs(Number(exponent ?? 0)) + whole.length < EXPONENT_MAX) return number;
   return formatDecimal(minus, whole, (fraction ?? '').slice(1), Number(exponent ?? 0));
 }
-
-/** 1e18 equals the integer with the same digits. From 1e21 on, programs write no such integers. */
-const toTextIfLarge = (number: number): number | string =>
-  Math.abs(number) >= 2 ** 53 && Math.abs(number) < 1e21 ? `${number}N` : number;
 
 /** The canonical text of a decimal, built from its significant digits and a power of ten. */
 function formatDecimal(minus: string, whole: string, fraction: string, exponent: number): string {
@@ -59,7 +54,7 @@ export function parseJsonNumber(token: string): number | string | null {
   if (!/^-?(?:0|[1-9]\d*)(?:\.\d+)?(?:[eE][+-]?\d+)?$/.test(token)) return null;
   const number = Number(token);
   if (/^-?\d+$/.test(token)) return Number.isSafeInteger(number) ? number : `${token}N`;
-  return isExact(token, number) ? toTextIfLarge(number) : parseEdnNumber(`${token}M`);
+  return isExact(token, number) ? number : parseEdnNumber(`${token}M`);
 }
 
 /**

@@ -63,7 +63,7 @@ it.each<[string, RegExp, ...Parameters<typeof check>]>([
   ['--model first', /^violation counter$/, COUNTER, RESULTS, { model: 'counter' }],
   ['--expect first', /^violation list-append/, LISTS, LOG, { expect: ['strict-serializable'] }],
   ["an export's own model first", /^pass counter$/, EXPORT, RESULTS],
-  ['no model that cannot judge the history', /^violation set$/, SET, RESULTS],
+  ['no other model than the one that the run names', /^broken/, SET, RESULTS],
   [
     'no levels if one is unknown',
     /^violation/,

@@ -50,7 +50,7 @@ it.each([
   [`${SENT}; pol [[:poll]] > [[:poll {"k" [[0 2]]}]]`, /^broken.*(history.edn: line 5|c2.edn: line 1): :pol/],
   [`${SENT}; send [[:send "k" 2]] > [[:send "k" [1 3]]]`, /^broken.*expected the invoked steps/],
   ['write nil; read nil > 1', /^broken.*no write says what it wrote/],
-  ['add 1; read nil > 11', /^violation.*pass --initial 10/],
+  ['add 1; read nil > 11', /^violation.*pass --initial/],
 ])('%s means the same in one file and in a file for each client', async (operations, expected) => {
   expect(await said(whole(operations))).toMatch(expected);
   expect(await said(splitIntoFiles(operations), { join: true })).toMatch(expected);

@@ -29,21 +29,16 @@ const flagsIn = ({ error }: CheckedFile): string[] =>
 it('a history in a generated layout gets its verdict, or a refusal whose flag gives that verdict', async () => {
   for (let seed = 1; seed <= seriesLength({ suite: 40, nightly: 250 }); seed++) {
     const { text, truth, mark } = drawRecordLayout(seed);
-    const checked = await check(text);
-    const context = `seed ${seed}: ${checked.error}\n${text}`;
-    if (mark === null || checked.outcome !== 'broken') {
-      expect(checked.outcome, context).toBe(truth);
-      continue;
+    // The user knows what the words mean, and answers each refusal with one of its flags.
+    const given: string[] = [];
+    let checked = await check(text);
+    while (mark !== null && checked.outcome === 'broken' && given.length < 4) {
+      const [, field, word, functions = ''] = /=(.*):([^@]*)(@.*)?/.exec(flagsIn(checked)[0] ?? '') ?? [];
+      expect(field, `seed ${seed}: ${checked.error}`).toContain(mark.field);
+      given.push(`${word === mark.word ? mark.meaning : 'ok'}=${field}:${word}${functions}`);
+      checked = await check(text, { columns: given.join() });
     }
-    // The user knows what the word means. For a status, the refusal offers one meaning and lists the others.
-    const offered = new RegExp(
-      `${mark.field === 'status' ? '\\w+' : mark.meaning}(=[\\w.]*${mark.field}:${mark.word})`,
-    );
-    const columns = flagsIn(checked)
-      .find((flag) => offered.test(flag))
-      ?.replace(offered, `${mark.meaning}$1`);
-    expect(columns, context).toBeDefined();
-    expect((await check(text, { columns: `${columns}` })).outcome, context).toBe(truth);
+    expect(checked.outcome, `seed ${seed}, ${given}: ${checked.error}\n${text}`).toBe(truth);
   }
 });
 
@@ -59,47 +54,69 @@ function linesOf(calls: string, more: { readonly [field: string]: readonly unkno
 
 const _ = undefined;
 const LATE = 'put a,put b,get a,get b';
-const LONGER = `put x,put y,${LATE}`;
 /** The last swap expects what the key holds. */
 const SWAPS = 'put a,cas b,get b,cas c';
 const expected = [_, 'a', _, 'b'];
 const MARKED = linesOf(LATE, { limbo: [_, true] });
 
 it.each([
-  ['pass', LATE, { result: ['fine', 'dunno', 'fine', 'fine'] }],
-  ['pass', LATE, { result: ['ok', 'dunno', 'ok', 'ok'] }],
-  ['pass', LATE, { result: [_, 'dunno'] }],
-  ['pass', LATE, { note: [_, 'Gave up on k after 1500ms'] }],
-  ['pass', LATE, { troubles: [[], ['x'], [], []] }],
-  ['pass', LATE, { key: [], reply: ['fine', 'limbo', 'fine', 'fine'] }],
-  ['pass', LATE, { rc: ['E0', 'E4', 'E0', 'E0'] }],
-  ['pass', 'put a,get,put b,get', { id: [1, 2, 3, 4], out: [_, 'a', _, 'b'] }],
-  ['pass', 'put a,cas b,get b', { id: [1, 2, 3], before: [_, 'a'] }],
-  ['pass', 'put a,get a', { client: [0, 0], return: [30, 40] }],
-  ['pass', LATE, { remark: [_, 'gave up after 502 ms'] }],
-  ['pass', LATE, { level: ['INFO', 'WARN', 'INFO', 'INFO'] }],
-  ['pass', LATE, { reply: ['stored', 'limbo', 'hit', 'cached'] }],
-  ['pass', LATE, { acks: [3, 0, 2, 3] }],
-  ['pass', LATE, { revision: [5, -1, 5, 6] }],
-  ['pass', LONGER, { revision: [3, 4, 5, _, 5, 6] }],
-  ['pass', LONGER, { tag: [_, _, _, 'limbo'] }],
-  ['pass', LONGER, { acks: [3, 3, 3, 1, 2, 3] }],
-  ['violation', SWAPS, { expected, error: [_, _, _, 'ErrVersion'] }],
-  ['violation', SWAPS, { expected, status: [200, 200, 200, 412] }],
-  ['violation', SWAPS, { expected, status: ['ok', 'ok', 'ok', 'clash'] }],
-  ['violation', SWAPS, { expected, success: [true, true, true, false], why: [_, _, _, 'CLASH'] }],
-  ['violation', `${SWAPS},get b,put d,get b`, { expected, clash: [_, false, _, true], hung: [_, _, _, _, _, true] }],
-  ['violation', 'acquire,release,acquire', { client: [0, 0, 1], error: [_, _, 'ErrHeld'] }],
-  ['violation', 'enqueue a,dequeue,dequeue a', { error: [_, 'Drained'] }],
-  ['violation', 'put a,put b,get b', { status: ['ok', 'rejected', 'ok'] }],
-  ['violation', 'put a,get a,get', { error: [_, _, { code: 5 }] }],
-  ['violation', 'put a,get a,get', { status: ['ok', 'ok', 'error'], rc: [0, 0, 5] }],
-  ['violation', 'put a,put b,get a', { error: [_, _, 'slow path'] }],
-  ['violation', 'acquire,release,acquire', { client: [0, 0, 1], ticket: [5, _, 3] }],
-])('the first flag of the refusal gives a %s for %s with %j', async (outcome, calls, more) => {
+  ['info=limbo:true', 'pass', LATE, { limbo: [_, true] }],
+  ['fail=limbo:true', 'violation', LATE, { limbo: [_, true] }],
+  ['ignore=limbo', 'violation', LATE, { limbo: [_, true] }],
+  ['info=acked:null@put', 'pass', LATE, { acked: [true, _, true, true] }],
+  ['info=result:dunno', 'pass', LATE, { result: ['ok', 'dunno', 'ok', 'ok'] }],
+  ['info=troubles:list', 'pass', LATE, { troubles: [[], ['x'], [], []] }],
+  ['info=rc:e4', 'pass', LATE, { rc: ['E0', 'E4', 'E0', 'E0'] }],
+  ['info=code:503', 'pass', LATE, { code: [200, 503, 200, 200] }],
+  ['info=reply:limbo', 'pass', LATE, { reply: ['stored', 'limbo', 'hit', 'cached'] }],
+  ['info=acks:0@put', 'pass', LATE, { acks: [3, 0, 2, 3] }],
+  ['info=state:timeout', 'pass', 'get,put a,get,get a', { state: ['ok', 'timeout', 'ok', 'ok'] }],
+  ['outcome=result', 'pass', 'put a,get a', { result: ['fine', 'fine'] }, 'ok=result:fine'],
+  ['result=out', 'pass', 'put a,get,put b,get', { id: [1, 2, 3, 4], out: [_, 'a', _, 'b'] }],
+  ['expected=before', 'pass', 'put a,cas b,get b', { id: [1, 2, 3], before: [_, 'a'] }],
+  ['process=none', 'pass', 'put a,get a', { client: [0, 0], return: [30, 40] }],
+  ['refused=error:errversion', 'violation', SWAPS, { expected, error: [_, _, _, 'ErrVersion'] }],
+  ['refused=clash:true', 'violation', SWAPS, { expected, clash: [_, false, _, true] }],
+  ['absent=error:drained', 'violation', 'enqueue a,dequeue,dequeue a', { error: [_, 'Drained'] }],
+  ['absent=error.code:5', 'violation', 'put a,get a,get', { error: [_, _, { code: 5 }] }],
+  ['absent=error:void-req', 'violation', 'put a,get a,get,get', { error: [_, _, 'void (req 3)', 'void (req 4)'] }],
+])('a refusal offers %s, which gives a %s', async (flag, outcome, calls, more, ...further) => {
   const text = linesOf(calls, more);
-  const [columns = 'missing'] = flagsIn(await check(text));
-  expect(await check(text, { columns })).toMatchObject({ outcome, error: null });
+  expect(flagsIn(await check(text))).toContain(flag);
+  expect(await check(text, { columns: [flag, ...further].join() })).toMatchObject({ outcome, error: null });
+});
+
+it('a mark settles its own word, and no other', async () => {
+  const text = linesOf(`put x,${LATE}`, { reply: ['limbo', 'fine', 'bounced', 'fine', 'fine'] });
+  expect(flagsIn(await check(text, { columns: 'info=reply:limbo' }))).toContain('info=reply:bounced');
+});
+
+it.each<[string, (op: string, at: number) => unknown]>([
+  ['a constant', () => 'zuki'],
+  ['a node', (_, at) => `n${at % 3}`],
+  ['a node that is seldom used', (_, at) => (at === 4 ? 'n2' : 'n1')],
+  ['an address', (_, at) => `10.0.0.${at % 5}:2379`],
+  ['a region', (_, at) => ['east', 'west', 'north'][at % 3]],
+  ['a serial number', (_, at) => at],
+  ['a serial number of writes', (op, at) => (op === 'put' ? at + 1 : 0)],
+  ['a term', (_, at) => 1 + (at >> 2)],
+  ['a latency', (_, at) => 300 + ((at * 7919) % 900)],
+  ['a fraction', (_, at) => Math.abs(Math.sin(at + 1))],
+  ['a shard', (_, at) => at % 3],
+  ['a trace', (_, at) => ({ zubo: `f3a${at}` })],
+  ['a method', (op) => (op === 'put' ? 'post' : 'fetch')],
+  ['a flag of all writes', (op) => op === 'put'],
+  ['a flag of some reads', (op, at) => op === 'get' && at % 3 === 0],
+  ['a sentence', (op, at) => `${op} took ${1000 + at} us`],
+])('%s under an unknown name is harmless', async (_what, fill) => {
+  for (const [last, outcome] of [
+    ['get a', 'violation'],
+    ['get b', 'pass'],
+  ]) {
+    const calls = `${'put c,get c,'.repeat(12)}put a,get a,put b,${last}`;
+    const moki = calls.split(',').map((call, at) => fill(call.slice(0, 3), at));
+    expect(await check(linesOf(calls, { moki }))).toMatchObject({ outcome, error: null });
+  }
 });
 
 it.each([
@@ -110,15 +127,14 @@ it.each([
   { replaced: ['', 'a'] },
   { retried: [_, true] },
   { cached: [_, _, true] },
+  { notes: [_, 'checked by hand'] },
 ])('%j changes no verdict, even among three records', async (more) => {
   expect((await check(linesOf('put a,put b,get a', more))).outcome).toBe('violation');
   expect((await check(linesOf('put a,put b,get b', more))).outcome).toBe('pass');
 });
 
-it('the last flag says that the field means nothing, and keeps the flags that were given', async () => {
-  const columns = `${flagsIn(await check(MARKED, { columns: 'f=op' })).at(-1)}`;
-  expect(columns).toBe('f=op,ignore=limbo');
-  expect((await check(MARKED, { columns })).outcome).toBe('violation');
+it('an error that writes have too is no answer', async () => {
+  expect((await check(linesOf('put a,get a,get,put c', { error: [_, _, 'mova', 'mova'] }))).outcome).toBe('pass');
 });
 
 it('values that stand only in completions, under an unknown name, are not taken as nil', async () => {
@@ -131,7 +147,7 @@ it('values that stand only in completions, under an unknown name, are not taken 
 });
 
 it('standard input, joined files and an import are refused like a file', async () => {
-  const advice = '--columns info=limbo:true (pass)';
+  const advice = '--columns info=limbo:true';
   const stdin = vi.spyOn(process, 'stdin', 'get').mockReturnValue(Readable.from([MARKED]) as never);
   const piped = await checkFiles(['-']).next();
   stdin.mockRestore();
@@ -149,11 +165,6 @@ it.each([
   expect((await check(linesOf(SWAPS, { expected, ...more }))).outcome).toBe('pass');
 });
 
-it('errors that differ only in a serial number share one flag', async () => {
-  const text = linesOf('put a,get a,get,get', { error: [_, _, 'void (req 3)', 'void (req 4)'] });
-  expect(flagsIn(await check(text))[0]).toBe('absent=error:void-req');
-});
-
 it('the flag that ignores an unknown status is enough', async () => {
   const text = linesOf(LATE, { status: ['ok', 'limbo', 'ok', 'ok'] });
   expect((await check(text, { columns: `${flagsIn(await check(text)).at(-1)}` })).outcome).toBe('violation');
@@ -162,11 +173,6 @@ it('the flag that ignores an unknown status is enough', async () => {
 it('a mark that matches no operation is named', async () => {
   const { notes } = await check(MARKED, { columns: 'info=limbo:true,fail=limbo:never' });
   expect(notes).toContain('--columns has fail=limbo:never, but no operation matches it');
-});
-
-it('a second field of results is named beside a pass', async () => {
-  const { notes } = await check(linesOf('add,add,read', { value: [1, 1], result: [_, _, 2], after: [1, 1] }));
-  expect(notes[0]).toMatch(/^"after" .* not judged/);
 });
 
 it('a missing start is told in the words of the file', async () => {

@@ -91,8 +91,11 @@ test('a history passes if it satisfies the promised level', async () => {
 });
 
 test('a bank fails if money appears or disappears, or a balance is negative', async () => {
-  expect(await checkAsJson('elle-cli/jepsen--bank-neg.edn')).toMatchObject({ outcome: 'pass', model: 'bank' });
-  expect(await checkAsJson('elle-cli/jepsen--bank-negative-balances.json')).toMatchObject({
+  expect(await checkAsJson('elle-cli/jepsen--bank-neg.edn', { model: 'bank' })).toMatchObject({
+    outcome: 'pass',
+    model: 'bank',
+  });
+  expect(await checkAsJson('elle-cli/jepsen--bank-negative-balances.json', { model: 'bank' })).toMatchObject({
     outcome: 'violation',
     anomalies: [{ shape: 'wrong-balance', culprit: 1, facts: { balance: -1, account: '7' } }],
   });

@@ -77,7 +77,7 @@ test('a note appears once, and names a file unless all have it', () => {
   expect(run.notes.slice(-3)).toEqual(['x', 'run/b.csv and 1 more: y', 'run/c.csv: z']);
 });
 
-test('unread fields and unexplained failures stay with their operations', async () => {
+test('unread fields and unknown errors stay with their operations', async () => {
   const read = async (path: string, fields: object) => {
     const line = JSON.stringify({ client: 1, op: 'get', key: 'k', start: 1, end: 2, ...fields });
     return { path, ...(await readRawHistory(Readable.from([line]), { join: true })) };
@@ -85,7 +85,7 @@ test('unread fields and unexplained failures stay with their operations', async 
   const { unread } = joinHistories([await read('a', { result: 1 }), await read('b', { error: 'zorp', colour: 'red' })]);
   expect(unread).toMatchObject({
     fields: [{ atCompletion: [undefined, 'red'] }],
-    unexplainedFailures: new Map([[1, false]]),
+    errors: [{ word: 'zorp', position: 1 }],
   });
   expect(unread?.locationAt(1)).toEqual({ file: 'b', line: 1 });
 });

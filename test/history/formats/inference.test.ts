@@ -97,10 +97,6 @@ test('keys that differ only in their type get a note', async () => {
 test.each([
   ['says what it wrote', [{ op: 'put' }, get({ result: 1 })]],
   ['two operations have the index 3', [put({ index: 3 }), put({ index: 1 }), put({ index: 3 })]],
-  [
-    'ok=status:aa,info=status:bb,absent=status:cc,refused=status:dd',
-    [put({ status: 'aa' }), put({ status: 'aa' }), put({ status: 'bb' }), get({ status: 'cc' }), cas({ status: 'dd' })],
-  ],
   ['--columns info=status:aa', [put({ status: 'ok' }), put({ status: 'aa' })]],
 ])('a file is refused with "%s"', async (message, rows) => {
   await expect(readRows(rows)).rejects.toThrow(message);

@@ -231,7 +231,10 @@ test('an object that wraps lists can be read in chunks, at any nesting depth', a
 
 test('the suggested --columns can be pasted, whatever characters the names contain', async () => {
   const text = table('client,op,key,"Value, sent ($)",start,end,"Value: seen"');
-  const [, columns = ''] = /read it with --columns "([^"$`]*)"/.exec(String(await readText(text).catch(String))) ?? [];
+  const findAdvice = async (options = {}) =>
+    /pass --columns "([^"$`]*)"/.exec(String(await readText(text, options).catch(String)))?.[1] ?? '';
+  const first = await findAdvice();
+  const columns = `${first},${await findAdvice({ columns: first })}`;
   expect((await readText(text, { columns })).operations).toMatchObject([
     { value: 'one' },
     { value: 'two' },
@@ -275,7 +278,7 @@ test('IDs shared by several operations look like keys', async () => {
 test('an outcome field with an unusual name is not ignored', async () => {
   const rows = ['write,1,1,2,,done', 'write,2,3,4,,failed', 'read,,5,6,1,done'];
   const text = `op,value,start,end,result,state\n${rows.join('\n')}`;
-  await expect(readText(text)).rejects.toThrow(/:state looks like the outcome: read it with --columns outcome=state/);
+  await expect(readText(text)).rejects.toThrow('--columns info=state:failed');
   const { operations } = await readText(text, { columns: 'outcome=state' });
   expect(operations.map(({ outcome }) => outcome)).toEqual(['ok', 'info', 'ok']);
 });
@@ -395,17 +398,17 @@ test('uncertain column names are only suggested, and are used once given', async
 });
 
 test.each([
-  [':value', ':payload', /unknown field :payload looks like the value.*--columns value=payload/],
+  [':value', ':payload', /--columns value=payload/],
   [':key 1, :value', ':shelf 1, :value', null],
 ])('an event that has %s under another name, %s, is not judged without it', async (name, other, message) => {
   const events = EDN.replaceAll(':value', name).replaceAll(name, other);
   if (message === null) expect((await readText(events)).operations).toHaveLength(3);
   else await expect(readText(events)).rejects.toThrow(message);
   const found = table('client,op,key,value,start,end,seen');
-  await expect(readText(found)).rejects.toThrow(/unknown field :seen looks like the result.*--columns result=seen/);
+  await expect(readText(found)).rejects.toThrow('--columns result=seen');
   expect((await readText(found, { columns: 'result=seen' })).operations[2]).toMatchObject({ result: 'one' });
   const keyed = EDN.replace(/:value 2/g, ':shelf "b", :value 2').replace(/:value (?=1|nil)/g, ':shelf "a", :value ');
-  await expect(readText(keyed)).rejects.toThrow(/unknown field :shelf looks like the key.*--columns key=shelf/);
+  await expect(readText(keyed)).rejects.toThrow('--columns key=shelf');
 });
 
 test('a byte that is not UTF-8 matters within an event only', async () => {
