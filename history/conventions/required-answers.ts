@@ -3,9 +3,10 @@
  * expect of them.
  */
 
+import type { OperationColumns } from '../columns.ts';
 import { declaresRole } from '../declarations/questions.ts';
 import type { RawHistory } from '../formats/file-history.ts';
-import type { Json, Operation } from '../operation.ts';
+import type { Json } from '../operation.ts';
 import { isRead } from '../operation-names.ts';
 
 const answersByRole = declaresRole('asks', 'issues');
@@ -38,10 +39,12 @@ export function resolveEchoes({ echoes, operations, functions, reading }: RawHis
 }
 
 /** Whether some read found more than a single argument. In most histories, one of the first reads does. */
-function showsAccumulation(operations: readonly Operation[]): boolean {
+function showsAccumulation(operations: OperationColumns): boolean {
   const args = new Set<Json>();
-  return operations.some(({ f, value, result }) => {
+  for (let position = 0; position < operations.length; position++) {
+    const { f, value, result } = operations.at(position);
     args.add(value);
-    return isRead(f) && Boolean(result) && !args.has(result);
-  });
+    if (isRead(f) && result && !args.has(result)) return true;
+  }
+  return false;
 }

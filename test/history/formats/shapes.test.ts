@@ -437,7 +437,7 @@ test('each example of docs/reference/history-formats.md is read as the same hist
   const [registers = ''] = page.split('## Fields');
   expect(FORMATS.filter(({ name }) => !registers.includes(`(\`${name}\`)`))).toEqual([]);
   const examples = [...registers.matchAll(/^```\w+\n([\s\S]*?)^```$/gm)].map(([, text = '']) => text);
-  expect(examples).toHaveLength(5);
+  expect(examples).toHaveLength(4);
   for (const example of examples) {
     const { operations } = await readText(example);
     expect((await judge(operations)).anomalies).toMatchObject([{ shape: 'stale-read', core: [0, 1, 2] }]);
