@@ -1,7 +1,5 @@
 /** Generates benchmark histories of any length that are linearizable by construction. */
 
-import type { KvInput, KvOutput } from '../src/models/kv.ts';
-import type { QueueInput, QueueOutput } from '../src/models/queues.ts';
 import type { RegisterInput, RegisterOutput } from '../src/models/register.ts';
 import type { CheckOperation } from '../src/operation.ts';
 import { createRandom, type Random } from '../test/histories.ts';
@@ -109,90 +107,5 @@ export const generateRegisterHistory = (shape: GeneratedShape): CheckOperation<R
       if (matches) state = input.value;
       return matches;
     },
-  );
-};
-
-/**
- * Generates equal shares of gets and appends on random keys, with an occasional put. Every appended string is unique.
- */
-export const generateAppendHistory = (shape: GeneratedShape, keys = 1): CheckOperation<KvInput, KvOutput>[] => {
-  const states = new Map<string, string>();
-  let texts = 0;
-  return generateBusyHistory<KvInput, KvOutput>(
-    shape,
-    (random) => {
-      const kind = random.nextInt(40);
-      const key = keys === 1 ? 'k' : `k${random.nextInt(keys)}`;
-      if (kind < 20) return { f: 'get', key };
-      return { f: kind === 20 ? 'put' : 'append', key, value: `x ${texts++} y` };
-    },
-    (input) => {
-      if (input.f === 'txn') throw new RangeError('no transactions are drawn');
-      const state = states.get(input.key) ?? '';
-      if (input.f === 'get') return state;
-      if (input.f === 'put') states.set(input.key, input.value as string);
-      else if (input.f === 'append') states.set(input.key, state + input.value);
-      return null;
-    },
-  );
-};
-
-export type Container = 'queue' | 'stack' | 'priority queue';
-
-/** Generates equal shares of puts and takes. Each value is put only once. */
-export const generateContainerHistory = (
-  shape: GeneratedShape,
-  container: Container,
-): CheckOperation<QueueInput, QueueOutput>[] => {
-  const contents: number[] = [];
-  let first = 0;
-  let next = 0;
-  const findInsertionIndex = (value: number): number => {
-    let low = 0;
-    let high = contents.length;
-    while (low < high) {
-      const middle = (low + high) >>> 1;
-      if (contents[middle]! > value) low = middle + 1;
-      else high = middle;
-    }
-    return low;
-  };
-  return generateBusyHistory<QueueInput, QueueOutput>(
-    shape,
-    // Avoid ascending values, which would make a priority queue behave like a FIFO queue.
-    (random) =>
-      random.nextInt(2) === 0 ? { f: 'take' } : { f: 'put', value: random.nextInt(1000) * 10_000_000 + next++ },
-    (input) => {
-      if (input.f !== 'put') {
-        if (container !== 'queue') return contents.pop() ?? null;
-        return first < contents.length ? contents[first++]! : null;
-      }
-      // Keep the smallest value last.
-      if (container === 'priority queue')
-        contents.splice(findInsertionIndex(input.value as number), 0, input.value as number);
-      else contents.push(input.value as number);
-      return null;
-    },
-  );
-};
-
-/** The swapped operations are this far apart, so that the values they found were not written concurrently. */
-const SWAP_DISTANCE = 1000;
-
-/**
- * Corrupts a history by swapping the results of two non-empty reads or takes. They lie near the middle, but well apart.
- */
-export const swapTwoOutputs = <I, O>(operations: readonly CheckOperation<I, O>[]): CheckOperation<I, O>[] => {
-  const middle = operations.findIndex(({ id, output }) => id >= operations.length / 2 && typeof output === 'number');
-  const first = operations[middle]!;
-  const second = operations.find(
-    ({ call, output }) => call > (first.return ?? call) + SWAP_DISTANCE && typeof output === 'number',
-  )!;
-  return operations.map((operation) =>
-    operation === first
-      ? { ...operation, output: second.output }
-      : operation === second
-        ? { ...operation, output: first.output }
-        : operation,
   );
 };
