@@ -128,7 +128,7 @@ const longFork: Store = (draw) => {
       ['r', first + 1, b],
     ];
     const result = read(first < written ? 1 : null, first + 1 < written ? 1 : null);
-    return { f: 'txn', value: read(null, null), result, wrong: [['r', 0, null], ['r', 1, null]] };
+    return { f: 'txn', value: read(null, null), result, wrong: XX };
   };
 };
 

@@ -5,6 +5,7 @@
  */
 
 import type { Value } from '../porcupine-ts/src/model.ts';
+import { Interner } from '../porcupine-ts/src/value.ts';
 import {
   type CheckedCall,
   type ClassifiedAnomaly,
@@ -24,13 +25,17 @@ const listOf = ({ input, output }: CheckedCall): readonly Value[] | null =>
 
 /** Finds elements that were read but never added, and acknowledged elements that are missing from the last read. */
 export function* findSetAnomalies(part: RejectedPartition): Generator<ClassifiedAnomaly> {
-  const adds = new Map<Value, CheckedCall>();
+  const ids = new Interner();
+  /** By the number of the element. */
+  const adds: (CheckedCall | undefined)[] = [];
   // Elements that were also removed, looked up or added again. Their absence is left to `classifySetCore`.
-  const otherwiseUsed = new Set<Value>();
+  const otherwiseUsed = new Set<number>();
   for (const call of part.calls) {
     const { f, value = null } = call.input;
-    if (f === 'add' && !adds.has(toMapKey(value))) adds.set(toMapKey(value), call);
-    else if (f !== 'read') otherwiseUsed.add(toMapKey(value));
+    if (f === 'read') continue;
+    const id = ids.idOf(value);
+    if (f === 'add' && adds[id] === undefined) adds[id] = call;
+    else otherwiseUsed.add(id);
   }
   const failed = new Map<Value, number>();
   for (const { f, outcome, value, index } of part.recorded)
@@ -40,7 +45,7 @@ export function* findSetAnomalies(part: RejectedPartition): Generator<Classified
     const list = listOf(read);
     if (list === null) continue;
     if (last === null || endOf(read) > endOf(last)) last = read;
-    const neverAdded = list.filter((element) => !adds.has(toMapKey(element)));
+    const neverAdded = list.filter((element) => adds[ids.idOf(element)] === undefined);
     const [first] = neverAdded;
     if (first === undefined) continue;
     const proof = [{ ...read, output: [first] }];
@@ -52,13 +57,10 @@ export function* findSetAnomalies(part: RejectedPartition): Generator<Classified
   }
   const read = last;
   if (read === null) return;
-  const present = new Set(listOf(read)?.map(toMapKey));
-  const lost = [...adds].filter(
-    ([element, add]) => isBefore(add, read) && !present.has(element) && !otherwiseUsed.has(element),
-  );
-  const [first] = lost;
-  if (first === undefined) return;
-  const [, add] = first;
+  for (const element of listOf(read) ?? []) adds[ids.idOf(element)] = undefined;
+  const lost = adds.filter((add, id) => add !== undefined && isBefore(add, read) && !otherwiseUsed.has(id));
+  const [add] = lost;
+  if (add === undefined) return;
   const facts = {
     element: formatBriefly(add.input.value ?? null),
     ...(lost.length > 1 ? { more: lost.length - 1 } : {}),

@@ -90,13 +90,28 @@ export const displayValue = (value: Value | undefined): string => {
 
 /** Numbers values in order of first appearance: equal values get equal numbers. */
 export class Interner {
+  /** Each number plus one, by small integer. Histories mostly count their values up, and a Map is far slower. */
+  private smallIntegers = new Int32Array(0);
   private readonly primitives = new Map<Value, number>();
   private readonly structures = new Map<string, number>();
   size = 0;
 
   idOf(value: Value): number {
+    if (typeof value === 'number' && value >>> 0 === value) return this.internInteger(value);
     if (typeof value === 'object' && value !== null) return this.intern(this.structures, toCanonicalJson(value));
     return this.intern(this.primitives, value);
+  }
+
+  private internInteger(value: number): number {
+    // The table must not be much larger than the history. A value that went to the Map stays there.
+    if (value >= this.smallIntegers.length) {
+      if (value > 8 * (this.size + 8)) return this.intern(this.primitives, value);
+      const grown = new Int32Array(2 * value + 16);
+      grown.set(this.smallIntegers);
+      this.smallIntegers = grown;
+    }
+    this.smallIntegers[value] ||= 1 + (this.primitives.get(value) ?? this.size++);
+    return this.smallIntegers[value]! - 1;
   }
 
   private intern<K>(numbers: Map<K, number>, value: K): number {

@@ -22,7 +22,7 @@ import {
   throwUnknownOperation,
   VALUE,
 } from '../validate-operation.ts';
-import { displayValue, isSameValue, toCanonicalJson } from '../value.ts';
+import { displayValue, Interner, isSameValue, toCanonicalJson } from '../value.ts';
 
 export type SetInput =
   | { readonly f: 'add'; readonly value: Value }
@@ -46,18 +46,39 @@ export const set = (): SetModel => ({
   [VETTED]: true,
   init: () => new Set(),
   step(state, input, output) {
-    const change = computeChange(state, input, output);
-    if (change === undefined || change === null) return change === null ? state : undefined;
+    if (input.f === 'read') return output === undefined || holdsExactly(state, output) ? state : undefined;
+    const element = toCanonicalJson(input.value);
+    const isPresent = computePresence(state.has(element), input, output);
+    if (isPresent === undefined) return undefined;
+    if (isPresent === state.has(element)) return state;
     const next = new Set(state);
-    applyChange(change, next);
+    if (isPresent) next.add(element);
+    else next.delete(element);
     return next;
   },
   replay() {
-    const state = new Set<string>();
+    const ids = new Interner();
+    /** By element: undefined while it is absent, and otherwise the number of the last read that listed it. */
+    const listedBy: (number | undefined)[] = [];
+    let size = 0;
+    let reads = 0;
+    const markListed = (value: Value): boolean => {
+      const id = ids.idOf(value);
+      const isDue = (listedBy[id] ?? reads) < reads;
+      listedBy[id] = reads;
+      return isDue;
+    };
     return (input, output) => {
-      const change = computeChange(state, input, output);
-      if (change) applyChange(change, state);
-      return change !== undefined;
+      if (input.f === 'read') {
+        reads++;
+        return output === undefined || (Array.isArray(output) && output.length === size && output.every(markListed));
+      }
+      const id = ids.idOf(input.value);
+      const wasPresent = listedBy[id] !== undefined;
+      const isPresent = computePresence(wasPresent, input, output);
+      listedBy[id] = isPresent ? reads : undefined;
+      size += Number(isPresent) - Number(wasPresent);
+      return isPresent !== undefined;
     };
   },
   key: (state) => [...state].sort().join(','),
@@ -112,31 +133,16 @@ const whyInvalid = createValidator({
   read: { output: LIST_OF_VALUES },
 });
 
-interface Change {
-  readonly element: string;
-  readonly adds: boolean;
-}
-
-/** Returns the operation's change to the set: null if it changes nothing, undefined if its output is impossible. */
-const computeChange = (
-  state: ReadonlySet<string>,
-  input: SetInput,
+/** Whether the element is present after the operation; undefined if the output is impossible. */
+const computePresence = (
+  isPresent: boolean,
+  input: Exclude<SetInput, { f: 'read' }>,
   output: SetOutput | undefined,
-): Change | null | undefined => {
-  if (input.f === 'read') return output === undefined || holdsExactly(state, output) ? null : undefined;
-  const element = toCanonicalJson(input.value);
-  const isPresent = state.has(element);
-  if (input.f === 'contains') return output === undefined || output === isPresent ? null : undefined;
+): boolean | undefined => {
+  if (input.f === 'contains') return output === undefined || output === isPresent ? isPresent : undefined;
   const adds = input.f === 'add';
   if (!adds && input.f !== 'remove') return throwUnknownOperation(input);
-  const changes = isPresent !== adds;
-  if (typeof output === 'boolean' && output !== changes) return undefined;
-  return changes ? { element, adds } : null;
-};
-
-const applyChange = ({ element, adds }: Change, state: Set<string>): void => {
-  if (adds) state.add(element);
-  else state.delete(element);
+  return typeof output === 'boolean' && output !== (isPresent !== adds) ? undefined : adds;
 };
 
 const SHOWN_MAX = 20;

@@ -9,7 +9,7 @@
 import type { Focus, Value } from '../model.ts';
 import type { CheckOperation } from '../operation.ts';
 import { buildTimeline } from '../timeline.ts';
-import { displayValue, toCanonicalJson } from '../value.ts';
+import { displayValue, Interner, isSameValue } from '../value.ts';
 import { decideGrowingSet, type SetStep } from './whole-reads.ts';
 
 type Operations = readonly CheckOperation<SetStep, Value>[];
@@ -28,15 +28,10 @@ export const projectElements = (
   const decision = decideGrowingSet(buildTimeline(operations));
   const witnessElements = decision?.outcome === 'violation' ? decision.about : undefined;
   if (decision !== null && witnessElements === undefined) return null;
-  const project = createProjector(operations);
-  if (witnessElements !== undefined) return project(witnessElements);
-  const values = new Map<string, Value>();
-  for (const { input, output } of operations)
-    for (const value of input.f === 'read' ? ((output ?? []) as readonly Value[]) : [input.value ?? null])
-      values.set(toCanonicalJson(value), value);
-  for (const value of values.values()) {
+  if (witnessElements !== undefined) return project(operations, witnessElements);
+  for (const { value, narrowed } of narrowToEachElement(operations)) {
     if (isOver()) return null;
-    const focus = project([value]);
+    const focus = project(narrowed, [value]);
     // A read survives the projection only if it returned the element twice, which no set allows.
     const hasDuplicate = focus.operations.some(({ input }) => input.f === 'read');
     if (hasDuplicate || isViolation(focus.operations)) return focus;
@@ -44,45 +39,46 @@ export const projectElements = (
   return null;
 };
 
-/** @returns a function that projects the operations onto the given elements */
-const createProjector = (operations: Operations): ((values: readonly Value[]) => Focus<SetStep, Value>) => {
-  const operationsByElement = new Map<string, number[]>();
-  const elementsByRead = new Map<number, ReadonlySet<string>>();
-  const hasRepeats = new Set<number>();
-  for (const [at, { input, output }] of operations.entries()) {
-    if (input.f === 'read') {
-      if (!Array.isArray(output)) continue;
-      const found = new Set((output as readonly Value[]).map(toCanonicalJson));
-      elementsByRead.set(at, found);
-      if (found.size < output.length) hasRepeats.add(at);
-      continue;
+const isAnsweredRead = ({ input, output }: Operations[number]): boolean => input.f === 'read' && Array.isArray(output);
+
+const project = (operations: Operations, values: readonly Value[]): Focus<SetStep, Value> => {
+  const [value = null, another] = values;
+  const isKept = (element: Value): boolean => values.some((kept) => isSameValue(kept, element));
+  const projected = operations
+    .filter((operation) => (operation.input.f === 'read' ? isAnsweredRead(operation) : isKept(operation.input.value ?? null)))
+    .map((operation) => {
+      if (operation.input.f !== 'read') return operation;
+      const output = (operation.output as readonly Value[]).filter(isKept);
+      // For a single element, a read is equivalent to `contains`.
+      if (another === undefined && output.length < 2)
+        return { ...operation, input: { f: 'contains', value } as const, output: output.length === 1 };
+      return { ...operation, output };
+    });
+  return { operations: projected, about: `whether it has ${values.map(displayValue).join(' and ')}` };
+};
+
+/** Each element with its operations and all reads, which list only that element. It goes through the outputs once. */
+function* narrowToEachElement(operations: Operations): Generator<{ value: Value; narrowed: Operations }> {
+  const ids = new Interner();
+  const elements: { readonly value: Value; readonly positions: number[] }[] = [];
+  const reads: number[] = [];
+  for (const [at, operation] of operations.entries()) {
+    const { input, output } = operation;
+    if (isAnsweredRead(operation)) reads.push(at);
+    for (const value of input.f === 'read' ? ((output ?? []) as readonly Value[]) : [input.value ?? null]) {
+      const id = ids.idOf(value);
+      elements[id] ??= { value, positions: [] };
+      elements[id].positions.push(at);
     }
-    const name = toCanonicalJson(input.value ?? null);
-    const known = operationsByElement.get(name);
-    if (known === undefined) operationsByElement.set(name, [at]);
-    else known.push(at);
   }
-  return (values) => {
-    const positions = [
-      ...elementsByRead.keys(),
-      ...values.flatMap((value) => operationsByElement.get(toCanonicalJson(value)) ?? []),
-    ];
-    const projected = positions
+  for (const { value, positions } of elements) {
+    const mentions = Map.groupBy(positions, (at) => at);
+    const narrowed = [...new Set([...reads, ...positions])]
       .sort((a, b) => a - b)
       .map((at) => {
         const operation = operations[at]!;
-        const found = elementsByRead.get(at);
-        if (found === undefined) return operation;
-        const [value = null, another] = values;
-        const names = new Set(values.map(toCanonicalJson));
-        const output = hasRepeats.has(at)
-          ? (operation.output as readonly Value[]).filter((element) => names.has(toCanonicalJson(element)))
-          : values.filter((element) => found.has(toCanonicalJson(element)));
-        // For a single element, a read is equivalent to `contains`.
-        if (another === undefined && output.length < 2)
-          return { ...operation, input: { f: 'contains', value } as const, output: output.length === 1 };
-        return { ...operation, output };
+        return isAnsweredRead(operation) ? { ...operation, output: mentions.get(at)?.map(() => value) ?? [] } : operation;
       });
-    return { operations: projected, about: `whether it has ${values.map(displayValue).join(' and ')}` };
-  };
-};
+    yield { value, narrowed };
+  }
+}
