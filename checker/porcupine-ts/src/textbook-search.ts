@@ -1,9 +1,8 @@
 /**
- * The unmodified textbook search: Wing and Gong's algorithm with Lowe's memoization, as in Porcupine. It uses a doubly
- * linked list of calls and returns (an operation is lifted out when linearized and put back on backtracking), a bit set
- * over the whole history, and a cache of (bit set, state). It serves as the reference for testing the fast searches, as
- * a second opinion on violations, and as the benchmark baseline. It deliberately shares no search code with the fast
- * searches.
+ * The textbook search: Wing and Gong's algorithm with Lowe's memoization, as in Porcupine. It uses a doubly linked list
+ * of calls and returns (an operation is lifted out when linearized and put back on backtracking), and a cache of
+ * (linearized operations, state). It serves as the reference for testing the fast searches, and as a second opinion on
+ * violations. It deliberately shares no search code with the fast searches.
  */
 
 import { guardModel } from './guard-model.ts';
@@ -11,8 +10,6 @@ import { Limits } from './limits.ts';
 import type { GivenModel, Model } from './model.ts';
 import { withRejectionCheck } from './model-checks/rejects-nothing.ts';
 import type { CheckOperation } from './operation.ts';
-
-type Cache = Map<number, { readonly linearized: Int32Array; readonly keys: Set<string | number> }[]>;
 
 interface Entry {
   readonly index: number;
@@ -22,6 +19,14 @@ interface Entry {
   match: Entry | null;
   previous: Entry | null;
   next: Entry | null;
+}
+
+/** A linearized operation, with the state before it and the operations before it. */
+interface Call<S> {
+  readonly entry: Entry;
+  readonly state: S;
+  readonly earlier: Call<S> | null;
+  readonly count: number;
 }
 
 export interface TextbookResult {
@@ -38,11 +43,11 @@ export interface TextbookResult {
 export interface TextbookLimits {
   readonly timeMs?: number;
   readonly stepsMax?: number;
-  /** Limits the cache, which stores a state's key and one bit per operation for each step. */
+  /** Limits the cache, which stores a state's key and the open operations for each step. */
   readonly memoryBytes?: number;
 }
 
-const BYTES_PER_STEP = 300;
+const BYTES_PER_STEP = 100;
 
 /**
  * Decides one partition, or returns `unknown` if a limit is reached. Time and memory are O(n · 2^c · states) at best.
@@ -68,59 +73,61 @@ export function* resumableTextbookSearch<S, I, O>(
   mustPause: (steps: number, bytes: number) => boolean,
 ): Generator<TextbookResult, TextbookResult> {
   const { head, completed } = buildEntryList(operations);
-  const linearized = new Int32Array((operations.length + 31) >>> 5);
-  const cache: Cache = new Map();
-  const calls: { entry: Entry; state: S }[] = [];
-  let longest: number[] = [];
+  const cache = new Set<string>();
+  let last: Call<S> | null = null;
+  let longest: Call<S> | null = null;
   let furthest: Entry = head;
   let remaining = completed;
   let state = model.init();
   let steps = 0;
   let bytes = 0;
   let entry = head.next;
-  const currentIds = (): number[] => calls.map((call) => operations[call.entry.index]!.id);
+  const listIds = (latest: Call<S> | null): number[] => {
+    const ids: number[] = [];
+    for (let call = latest; call !== null; call = call.earlier) ids.push(operations[call.entry.index]!.id);
+    return ids.reverse();
+  };
 
   while (remaining > 0) {
     if (entry?.match) {
-      if (mustPause(++steps, bytes)) yield { outcome: 'unknown', linearization: null, longest, stuckAt: null, steps };
+      if (mustPause(++steps, bytes))
+        yield { outcome: 'unknown', linearization: null, longest: listIds(longest), stuckAt: null, steps };
       const operation = operations[entry.index]!;
       const next = model.step(state, operation.input, operation.output);
       if (next !== undefined) {
-        const bits = linearized.slice();
-        bits[entry.index >>> 5]! |= 1 << (entry.index & 31);
-        const key = model.key(next);
-        if (addIfNew(cache, bits, key)) {
-          bytes += BYTES_PER_STEP + bits.byteLength + 2 * String(key).length;
-          calls.push({ entry, state });
+        lift(entry);
+        const visit = nameVisit(head, model.key(next));
+        if (!cache.has(visit)) {
+          cache.add(visit);
+          bytes += BYTES_PER_STEP + 2 * visit.length;
+          last = { entry, state, earlier: last, count: countOf(last) + 1 };
           state = next;
-          linearized.set(bits);
-          lift(entry);
           if (operation.return !== null) remaining--;
           entry = head.next;
           continue;
         }
+        unlift(entry);
       }
       entry = entry.next;
       continue;
     }
     // The search reached the end of the list, or the return of an operation that has not taken effect.
-    if (calls.length > longest.length) longest = currentIds();
+    if (countOf(last) > countOf(longest)) longest = last;
     if (entry !== null && entry.position > furthest.position) furthest = entry;
-    const last = calls.pop();
-    if (last === undefined) {
+    if (last === null) {
       const stuckAt = operations[furthest.index]?.id ?? null;
-      return { outcome: 'violation', linearization: null, longest, stuckAt, steps };
+      return { outcome: 'violation', linearization: null, longest: listIds(longest), stuckAt, steps };
     }
-    entry = last.entry;
-    state = last.state;
-    linearized[entry.index >>> 5]! &= ~(1 << (entry.index & 31));
+    ({ entry, state, earlier: last } = last as Call<S>);
     if (operations[entry.index]!.return !== null) remaining++;
     unlift(entry);
     entry = entry.next;
   }
-  const ids = currentIds();
+  const ids = listIds(last);
   return { outcome: 'pass', linearization: ids, longest: ids, stuckAt: null, steps };
 }
+
+const countOf = (call: Call<unknown> | null): number => call?.count ?? 0;
 
 const buildEntryList = (
   operations: readonly CheckOperation<unknown, unknown>[],
@@ -160,13 +167,13 @@ const unlift = (entry: Entry): void => {
   entry.next!.previous = entry;
 };
 
-const addIfNew = (cache: Cache, linearized: Int32Array, key: string | number): boolean => {
-  let hash = 0;
-  for (const word of linearized) hash = Math.imul(hash ^ word, 0x9e3779b1) ^ (hash >>> 15);
-  const entries = cache.get(hash) ?? [];
-  const known = entries.find((other) => other.linearized.every((word, at) => word === linearized[at]));
-  if (known?.keys.has(key)) return false;
-  if (known === undefined) cache.set(hash, [...entries, { linearized, keys: new Set([key]) }]);
-  else known.keys.add(key);
-  return true;
+/**
+ * No operation after the first return in the list has been linearized. So the calls before that return identify the
+ * linearized operations, in far less room than a bit for each operation of a long history.
+ */
+const nameVisit = (head: Entry, key: string | number): string => {
+  const parts: (string | number)[] = [];
+  for (let entry = head.next; entry?.match; entry = entry.next) parts.push(entry.index);
+  parts.push(typeof key === 'string' ? '"' : '#', key);
+  return parts.join();
 };
