@@ -9,8 +9,8 @@ const CALL_SPACING_NS = 1000;
 const REACH_NS = (CALL_SPACING_NS * (CLIENTS - 1)) / 2;
 
 /**
- * One in a hundred calls without a result times out. In a failing history, the first call after nine tenths that has a
- * wrong result gives that, and so do the final reads, by which some models judge.
+ * One in a hundred calls without a result times out. In a failing history, one call near the end gives its
+ * wrong result, and so do the final reads, by which some models judge.
  */
 export function generateHistory(store: Store, count: number, seed: number, isFailing: boolean): ListedOperation[] {
   const drawAt = draws(seed, 'benchmark');
@@ -22,7 +22,8 @@ export function generateHistory(store: Store, count: number, seed: number, isFai
   return Array.from({ length: count }, (_, n) => {
     const { wrong, ...call } = execute(n);
     const finalRank = Math.max(0, n + 1 + FINAL_CALLS - count);
-    const isWrong = wrong !== undefined && (isWrongDue ? n > 0.9 * count : isFailing && finalRank > 0 && call.f === 'read');
+    const isWrong =
+      wrong !== undefined && (isWrongDue ? n > 0.945 * count : isFailing && finalRank > 0 && call.f === 'read');
     if (isWrong) isWrongDue = false;
     const process = processes[n % CLIENTS] as number;
     const hasTimedOut = call.result === undefined && draw(100) === 0;

@@ -53,7 +53,10 @@ for (const [name, store] of stores)
       writeFileSync(file, operations.map((operation) => JSON.stringify(operation)).join('\n'));
       const model = name.endsWith('.mjs') ? join(import.meta.dirname, 'models', name) : name;
       for (const [at, checkout] of checkouts.entries()) {
-        const cells = await measureWays({ checkout, file, model, ...(name === 'semaphore' && { initial: PERMITS }) }, verdict);
+        const cells = await measureWays(
+          { checkout, file, model, ...(name === 'semaphore' && { initial: PERMITS }) },
+          verdict,
+        );
         printRow([at === 0 ? name : `${name} in ${basename(checkout)}`, count.toLocaleString('en'), verdict, ...cells]);
       }
     }
@@ -80,7 +83,9 @@ async function measureWays(task: Task, verdict: string): Promise<string[]> {
     rounds.sort((a, b) => a.processorSeconds - b.processorSeconds);
     const { outcome, processorSeconds, megabytes } = rounds[rounds.length >> 1] as Measurement;
     if (outcome !== verdict) process.exitCode = 1;
-    cells.push(`${outcome === verdict ? '' : `**${outcome}** after `}${processorSeconds.toFixed(2)} s, ${megabytes.toFixed(0)} MB`);
+    cells.push(
+      `${outcome === verdict ? '' : `**${outcome}** after `}${processorSeconds.toFixed(2)} s, ${megabytes.toFixed(0)} MB`,
+    );
   }
   return cells;
 }

@@ -18,8 +18,8 @@ export type Draw = (bound: number) => number;
 export type Store = (draw: Draw, count: number) => (n: number) => Call;
 
 export const CLIENTS = 10;
-/** These overlap no other call. */
-export const FINAL_CALLS = 2;
+/** Each client makes one of these, and they overlap no other call. */
+export const FINAL_CALLS = CLIENTS;
 export const PERMITS = 2;
 /** A state this many calls back is surely stale. */
 const LONG_AGO = 5 * CLIENTS;
@@ -43,13 +43,13 @@ const registers =
 /** Four keys are in use at a time, for 500 calls each. */
 const rotateKey = (n: number, draw: Draw): string => `k${4 * Math.floor(n / 2000) + draw(4)}`;
 
-/** The whole set is read twenty times, and again at the end. */
+/** The whole set is read twenty times, half of them at the end. */
 const growingSet =
   (add: string): Store =>
   (_, count) => {
     const members: number[] = [];
     return (n) => {
-      if (n >= count - FINAL_CALLS || (n + 1) % Math.ceil(count / 20) === 0)
+      if (n >= count - FINAL_CALLS || (n + 1) % Math.ceil(count / 10) === 0)
         return { f: 'read', result: [...members], wrong: members.slice(9) };
       members.push(n);
       return { f: add, value: n };
@@ -116,20 +116,17 @@ const transactions =
     };
   };
 
-/** Each key is written once, and is read together with its neighbour. */
-const longFork: Store = (draw) => {
-  let written = 0;
-  return (n) => {
-    const write = [['w', written, 1]];
-    if (n % 3 === 0 && ++written) return { f: 'txn', value: write, result: write };
-    const first = 2 * Math.max(0, (written >> 1) - draw(2));
-    const read = (a: Json, b: Json): Json => [
-      ['r', first, a],
-      ['r', first + 1, b],
-    ];
-    const result = read(first < written ? 1 : null, first + 1 < written ? 1 : null);
-    return { f: 'txn', value: read(null, null), result, wrong: XX };
-  };
+/** Each key is written once, and is read together with its neighbour. A fork needs two reads, of the same two keys. */
+const longFork: Store = () => (n) => {
+  const first = 2 * Math.floor(n / 4);
+  const read = (a: Json, b: Json): Json => [
+    ['r', first, a],
+    ['r', first + 1, b],
+  ];
+  const write = [['w', first + ((n >> 1) % 2), 1]];
+  if (n % 2 === 0) return { f: 'txn', value: write, result: write };
+  if (n % 4 === 1) return { f: 'txn', value: read(null, null), result: read(1, null) };
+  return { f: 'txn', value: read(null, null), result: read(1, 1), wrong: read(null, 1) };
 };
 
 const bank: Store = (draw) => {

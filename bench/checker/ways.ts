@@ -61,7 +61,7 @@ const LIBRARY_PROGRAM = `
   import { pathToFileURL } from 'node:url';
   const [library, file, name] = process.argv.slice(1);
   const { check } = await import(pathToFileURL(library));
-  const model = name.endsWith('.mjs') ? (await import(pathToFileURL(name))).default : name;
+  const model = name.endsWith('.mjs') ? await import(pathToFileURL(name)) : name;
   const operations = readFileSync(file, 'utf8').split('\\n').map((line) => JSON.parse(line));
   const { outcome } = await check(operations, model).catch((error) => error.verdict);
   console.log(JSON.stringify({ outcome }));`;

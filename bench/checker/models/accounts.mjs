@@ -1,9 +1,8 @@
 // A user's model with a small state: five balances.
-export default {
-  init: () => [1e6, 1e6, 1e6, 1e6, 1e6],
-  step(balances, { f, value }, result) {
-    if (f === 'read') return (result ?? balances).every((balance, at) => balance === balances[at]) ? balances : undefined;
-    const { from, to, amount } = value;
-    return balances.with(from, balances[from] - amount).with(to, balances[to] + amount);
-  },
-};
+export const init = () => [1e6, 1e6, 1e6, 1e6, 1e6];
+
+export function step(balances, { f, value }, result) {
+  if (f === 'read') return (result ?? balances).every((balance, at) => balance === balances[at]) ? balances : undefined;
+  const { from, to, amount } = value;
+  return balances.with(from, balances[from] - amount).with(to, balances[to] + amount);
+}
