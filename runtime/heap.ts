@@ -19,16 +19,17 @@ class FullHeapError extends Error {
 
 /** Returns a function for a growing task to call now and then. It throws FullHeapError if the task fills the heap. */
 export function createHeapGuard(): () => void {
+  const flagBytes = readOldGenerationFlagBytes();
   let lowestShare = 1;
   return () => {
-    const share = measureOldGenerationShare();
+    const share = measureOldGenerationShare(flagBytes);
     lowestShare = Math.min(lowestShare, share);
     // A heap that was crowded all along may hold only the garbage of an earlier task.
     if (share > FULL_SHARE && lowestShare < FULL_SHARE / 2) throw new FullHeapError(describeFullHeap());
   };
 }
 
-function measureOldGenerationShare(): number {
+function measureOldGenerationShare(flagBytes: number): number {
   let usedBytes = 0;
   let limitBytes = readHeapLimitBytes();
   for (const space of getHeapSpaceStatistics()) {
@@ -36,7 +37,7 @@ function measureOldGenerationShare(): number {
     if (space.space_name === 'new_space') limitBytes -= 1.5 * space.space_size;
     else usedBytes += space.space_used_size;
   }
-  return usedBytes / Math.min(limitBytes, readOldGenerationFlagBytes());
+  return usedBytes / Math.min(limitBytes, flagBytes);
 }
 
 /**

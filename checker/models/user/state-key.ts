@@ -10,7 +10,7 @@ import { ModelError } from '../history-model.ts';
 
 export interface DefaultStateKeys {
   readonly orderedKey: (state: unknown) => string;
-  /** For the search, which tests afterwards that the model does not read the order of a state's fields. */
+  /** For finding a pass, which is replayed. It cannot prove a violation, since the model may read the order. */
   readonly unorderedKey: UnorderedKey;
 }
 

@@ -14,6 +14,7 @@ import { DEFAULT_TIME_MS, OVERTIME_MS } from '../../judge-options.ts';
 import { ModelContractError } from '../../porcupine-ts/src/model.ts';
 import { spoilAnswer } from '../../porcupine-ts/src/model-checks/made-up-answers.ts';
 import { isSameState, THREW, tryStep } from '../../porcupine-ts/src/model-checks/try-step.ts';
+import { assumptionsOf } from '../../porcupine-ts/src/states/assumptions.ts';
 import { type HistoryModel, ModelError } from '../history-model.ts';
 import { adaptUserModel, withBigInts } from './adapter.ts';
 import { runUserJudge } from './guarded-calls.ts';
@@ -74,6 +75,8 @@ export function findUnknownName(
 function createStepTest(userModel: UserModel, operations: readonly Operation[]): NameTest {
   const historyModel = adaptUserModel(userModel, operations) as HistoryModel;
   const model = historyModel.createStateMachine(null);
+  // The check has looked for steps that change their state. Doing so again would serialize a large one at each step.
+  assumptionsOf(model)?.adopt();
   const isState = (next: unknown): boolean => next !== undefined && next !== THREW;
   const done = operations.filter(({ outcome }) => outcome !== 'fail');
   const replayed = new Set([...done.slice(0, REPLAYED_MAX), ...sampleOperations(done)]);

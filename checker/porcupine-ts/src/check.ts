@@ -22,7 +22,7 @@ import type { Search, SearchStatus } from './search/search.ts';
 import { withSecondSearch } from './search/second-search.ts';
 import { createShortcuts, type Shortcut } from './search/shortcuts.ts';
 import { Portfolio } from './search/user-models/portfolio.ts';
-import { type AuditResult, assumptionsOf } from './states/assumptions.ts';
+import { assumptionsOf } from './states/assumptions.ts';
 import { buildTimeline, type Timeline } from './timeline.ts';
 import { buildUndecidedResult, NO_EFFORT } from './undecided.ts';
 import { validateForModel } from './validate-operation.ts';
@@ -192,8 +192,7 @@ const runTurn = <S, I, O>(
   const decision = assumptions ? assumptions.watch(searchOnce) : searchOnce();
   if (decision === null) return;
   const { linearization, search } = decision;
-  const searchAgain = (): Decision | null => runSearch(model, part, timeline, turnSteps, limits, true);
-  if (model[USER_DEFINED] === true && !isTrustworthy(model, part, decision, searchAgain, limits)) return;
+  if (model[USER_DEFINED] === true && !isTrustworthy(model, part, decision, limits)) return;
   part.result = {
     key,
     outcome: linearization === null ? 'violation' : 'pass',
@@ -222,13 +221,12 @@ const runSearch = <S, I, O>(
   timeline: Timeline<I, O>,
   turnSteps: number,
   limits: Limits,
-  expectsViolation = false,
 ): Decision | null => {
   const { operations, effort } = part;
   const tableBytes = operations.length * BYTES_PER_OPERATION;
   const stepsBefore = effort.steps;
   const began = performance.now() - effort.ms;
-  const search = createSearch(model, timeline, limits.memoryMax - tableBytes, expectsViolation);
+  const search = createSearch(model, timeline, limits.memoryMax - tableBytes);
   const tryShortcuts = createShortcuts(model, timeline, search, limits);
   let shortcut: Shortcut | null = null;
   let status: SearchStatus = 'more';
@@ -258,35 +256,27 @@ const isTrustworthy = <S, I, O>(
   model: Model<S, I, O>,
   part: PartitionState<I, O>,
   { linearization }: Decision,
-  searchAgain: () => Decision | null,
   limits: Limits,
 ): boolean => {
   const assumptions = assumptionsOf(model);
-  const wrongMerge = linearization === null ? findWrongMerge(model, part.operations, limits.interrupted) : null;
-  if (wrongMerge !== null && !assumptions?.hasMergedOrders) throw wrongMerge;
+  if (linearization === null && !assumptions?.hasMergedOrders) {
+    const wrongMerge = findWrongMerge(model, part.operations, limits.interrupted);
+    if (wrongMerge !== null) throw wrongMerge;
+    return true;
+  }
   if (!assumptions?.wereUsed) return true;
-  let audit: AuditResult = 'failed';
-  if (linearization !== null) part.isVerified = verify(model, part.operations, linearization) === null;
-  else if (wrongMerge === null) audit = assumptions.auditOrder(searchAgain);
-  if (part.isVerified || audit === 'held') return true;
-  if (audit === 'failed') assumptions.giveUp();
-  return false;
+  part.isVerified = linearization !== null && verify(model, part.operations, linearization) === null;
+  if (!part.isVerified) assumptions.giveUp();
+  return part.isVerified;
 };
 
 /**
  * Prefers the model's specialised search. The register search is far faster than the general one, but must try every
  * use of the unreturned operations before it can reject. So the general search runs beside it if there are any.
  */
-const createSearch = <S, I, O>(
-  model: Model<S, I, O>,
-  timeline: Timeline<I, O>,
-  memoryMax: number,
-  expectsViolation: boolean,
-): Search => {
+const createSearch = <S, I, O>(model: Model<S, I, O>, timeline: Timeline<I, O>, memoryMax: number): Search => {
   const general = (): Search =>
-    model[USER_DEFINED]
-      ? new Portfolio(model, timeline, memoryMax, expectsViolation)
-      : createGeneralSearch(model, timeline);
+    model[USER_DEFINED] ? new Portfolio(model, timeline, memoryMax) : createGeneralSearch(model, timeline);
   const search = model.specialised?.(timeline) ?? general();
   const needsSecondSearch = search.method === REGISTER_METHOD && timeline.completed < timeline.operations.length;
   return needsSecondSearch ? withSecondSearch(search, general) : search;

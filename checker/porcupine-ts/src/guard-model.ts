@@ -17,14 +17,14 @@ import {
 import { determinize } from './nondeterministic.ts';
 import { withAssumptions } from './states/assumptions.ts';
 import { createStateKey } from './states/state-key.ts';
-import type { OrderMerging } from './states/supplied-functions.ts';
+import type { UnorderedKey } from './states/unordered-key.ts';
 import { isPlainObject, tagOf, whyNotJson } from './value.ts';
 
 /**
  * @returns the model, with `key` added if missing and with functions that throw on invalid return values
  * @throws TypeError if a function is missing, or `init` does not return a state
  */
-export const guardModel = <S, I, O>(model: GivenModel<S, I, O>, orderMerging?: OrderMerging): Model<S, I, O> => {
+export const guardModel = <S, I, O>(model: GivenModel<S, I, O>, unorderedKey?: UnorderedKey): Model<S, I, O> => {
   if (typeof model !== 'object' || model === null)
     throw new TypeError(`a model is a record of functions, not ${model}`);
   if (model[VETTED] === true) return model as Model<S, I, O>;
@@ -40,7 +40,7 @@ export const guardModel = <S, I, O>(model: GivenModel<S, I, O>, orderMerging?: O
     step: guardStep(model),
     key: createStateKey(model),
     hasKey: model.key !== undefined,
-    orderMerging,
+    unorderedKey,
     isNondeterministic,
     describe: inspectValue,
   });

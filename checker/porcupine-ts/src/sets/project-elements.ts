@@ -45,7 +45,9 @@ const project = (operations: Operations, values: readonly Value[]): Focus<SetSte
   const [value = null, another] = values;
   const isKept = (element: Value): boolean => values.some((kept) => isSameValue(kept, element));
   const projected = operations
-    .filter((operation) => (operation.input.f === 'read' ? isAnsweredRead(operation) : isKept(operation.input.value ?? null)))
+    .filter((operation) =>
+      operation.input.f === 'read' ? isAnsweredRead(operation) : isKept(operation.input.value ?? null),
+    )
     .map((operation) => {
       if (operation.input.f !== 'read') return operation;
       const output = (operation.output as readonly Value[]).filter(isKept);
@@ -77,7 +79,9 @@ function* narrowToEachElement(operations: Operations): Generator<{ value: Value;
       .sort((a, b) => a - b)
       .map((at) => {
         const operation = operations[at]!;
-        return isAnsweredRead(operation) ? { ...operation, output: mentions.get(at)?.map(() => value) ?? [] } : operation;
+        return isAnsweredRead(operation)
+          ? { ...operation, output: mentions.get(at)?.map(() => value) ?? [] }
+          : operation;
       });
     yield { value, narrowed };
   }

@@ -81,7 +81,7 @@ export class MutationGuard<S, I, O> {
   }
 
   private get hasOwnKey(): boolean {
-    return this.model.hasKey && this.model.orderMerging === undefined;
+    return this.model.hasKey && this.model.unorderedKey === undefined;
   }
 
   private skips(state: S, input: I): boolean {

@@ -9,7 +9,6 @@
  */
 
 import { StateSerializer } from '../state-serializer.ts';
-import { collectionKindOf } from '../value.ts';
 
 /**
  * A part with a shorter text gets a number in its place. A longer one stays, because the searches estimate their memory
@@ -34,28 +33,19 @@ interface Container {
 }
 
 export class UnorderedKey extends StateSerializer {
+  /** Until this is true, states with the same key also had the same order. */
+  hasMovedNames = false;
   readonly #ordered: StateSerializer;
   readonly #numbers = new Map<string, string>();
   #numbered = 0;
   /** Names are sorted by their first appearance. A record's fields then need no sorting, and a growing map little. */
   readonly #ranks = new Map<unknown, number>();
-  readonly #movedRanks = new Set<number>();
   #container: Container = { previous: [], position: 0, parts: [] };
   #state: unknown;
 
   constructor(onOpaque?: (part: object) => void) {
     super(onOpaque);
     this.#ordered = new StateSerializer(onOpaque);
-  }
-
-  /** Until this is true, states with the same key also had the same order. */
-  get hasMovedNames(): boolean {
-    return this.#movedRanks.size > 0;
-  }
-
-  /** Whether sorting has ever moved this field name, key or member. */
-  isMoved(name: unknown): boolean {
-    return this.#movedRanks.has(this.#ranks.get(this.#labelOf(name)) ?? -1);
   }
 
   override serialize(state: unknown): string {
@@ -83,9 +73,7 @@ export class UnorderedKey extends StateSerializer {
   #serializePart(source: object, previous: readonly SerializedPart[]): SerializedPart {
     const parts: SerializedPart[] = [];
     this.#container = { previous, position: 0, parts };
-    // The methods of a Map or a Set from another realm, such as a test runner's sandbox, cannot be watched.
-    const isForeign = !(source instanceof Object) && collectionKindOf(source) !== null;
-    const text = isForeign ? this.serializeExport(source) : super.serializeObject(source);
+    const text = super.serializeObject(source);
     // A whole state is nearly always new.
     return { source, text: source === this.#state ? text : this.#abbreviate(text), parts };
   }
@@ -98,25 +86,13 @@ export class UnorderedKey extends StateSerializer {
   protected override sortNames<Name>(names: Name[]): Name[] {
     const ranks = names.map((name) => this.#rankOf(name));
     if (ranks.every((rank, at) => at === 0 || rank >= ranks[at - 1]!)) return names;
+    this.hasMovedNames = true;
     const places = names.map((_, at) => at).sort((a, b) => ranks[a]! - ranks[b]!);
-    return places.map((place, at) => {
-      if (place !== at) this.#movedRanks.add(ranks[place]!);
-      return names[place]!;
-    });
+    return places.map((place) => names[place]!);
   }
 
   #rankOf(name: unknown): number {
-    const label = this.#labelOf(name);
-    let rank = this.#ranks.get(label);
-    if (rank === undefined) {
-      rank = this.#ranks.size;
-      this.#ranks.set(label, rank);
-    }
-    return rank;
-  }
-
-  #labelOf(name: unknown): unknown {
-    return typeof name === 'object' ? this.serializeValue(name) : name;
+    return this.#ranks.getOrInsert(typeof name === 'object' ? this.serializeValue(name) : name, this.#ranks.size);
   }
 
   #abbreviate(text: string): string {

@@ -1,6 +1,6 @@
 /** Models whose states are maps, on histories with too many overlapping inserts to try each order of the fields. */
 
-import { runInNewContext } from 'node:vm';
+import { isDeepStrictEqual } from 'node:util';
 import { describe, expect, it, vi } from 'vitest';
 import { judge } from '../../../../checker/judge.ts';
 import type { Model } from '../../../../checker/models/user/user-model.ts';
@@ -51,10 +51,6 @@ const OBJECT = {
 const container = <State>(parts: Container<State>) => parts as Container<unknown>;
 const CONTAINERS: Record<string, Container<unknown>> = {
   'an object': container({ ...OBJECT, list: (state) => Object.keys(state) }),
-  'an object that is read as JSON': container({
-    ...OBJECT,
-    list: (state) => JSON.stringify(state).match(/[a-z]\d*/g) ?? [],
-  }),
   'a Map whose copy is listed': container({
     empty: () => new Map<string, number>(),
     add: (map, name) => new Map(map).set(name, 1),
@@ -73,81 +69,11 @@ const CONTAINERS: Record<string, Container<unknown>> = {
     has: (set, name) => set.has(name),
     list: (set) => [...set],
   }),
-  'a Set that asks another about each member': container({
-    empty: () => new Set<string>(),
-    add: (set, name) => new Set(set).add(name),
-    has: (set, name) => set.has(name),
-    list(set) {
-      const names: string[] = [];
-      set.isSubsetOf(Object.assign(new Set(set), { has: (name: string) => names.push(name) > 0 }));
-      return names;
-    },
-  }),
   'an instance': container({
     empty: () => new Registry({}),
     add: ({ names }, name) => new Registry({ ...names, [name]: true }),
     has: ({ names }, name) => name in names,
     list: ({ names }) => Object.keys(names),
-  }),
-};
-
-function listByLoop(object: object): string[] {
-  const names: string[] = [];
-  for (const name in object) names.push(name);
-  return names;
-}
-
-class Lister {
-  list(state: object): string[] {
-    return listByLoop({ ...state });
-  }
-}
-
-class PrivateLister {
-  readonly #list: (state: object) => string[];
-  constructor(list: (state: object) => string[]) {
-    this.#list = list;
-  }
-  list(state: object): string[] {
-    return this.#list(state);
-  }
-}
-
-const { keys } = Object;
-const { stringify } = JSON;
-const { values: listMembers } = Set.prototype;
-const listMapKeys = Function.prototype.call.bind(Map.prototype.keys);
-const lister = new Lister();
-const privateLister = new PrivateLister(keys);
-const listersByName = new Map([['keys', keys]]);
-
-/** These are listed without a call that could be watched. */
-const UNWATCHABLE_CONTAINERS: Record<string, Container<unknown>> = {
-  'an object in a for…in loop': container({ ...OBJECT, list: listByLoop }),
-  'an object whose copy is in a for…in loop': container({ ...OBJECT, list: (state) => listByLoop({ ...state }) }),
-  'an object that a method loops over': container({ ...OBJECT, list: (state) => lister.list(state) }),
-  'an object under a saved Object.keys': container({ ...OBJECT, list: (state) => keys(state) }),
-  'an object under a function in a private field': container({ ...OBJECT, list: (state) => privateLister.list(state) }),
-  'an object under a function in a Map': container({ ...OBJECT, list: (state) => listersByName.get('keys')!(state) }),
-  'an object under a saved JSON.stringify': container({
-    ...OBJECT,
-    list: (state) => stringify(state).match(/[a-z]\d*/g) ?? [],
-  }),
-  'an object that Node lists': container({
-    ...OBJECT,
-    list: (state) => [...new URLSearchParams({ ...state }).keys()],
-  }),
-  'an object that another realm lists': container({
-    ...OBJECT,
-    list: runInNewContext('(state) => Object.keys(state)'),
-  }),
-  'a Set under a saved method': container({
-    ...(CONTAINERS['a Set'] as Container<Set<string>>),
-    list: (set) => [...listMembers.call(set)],
-  }),
-  'a Map under a bound method': container({
-    ...(CONTAINERS['a Map whose copy is listed'] as Container<Map<string, number>>),
-    list: (map) => [...listMapKeys(new Map(map))],
   }),
 };
 
@@ -166,6 +92,7 @@ const FEW_STEPS = 600;
 const judgeWith = (operations: Operation[], own: Model, stepsMax = 20_000) =>
   judge(operations, { model: { name: 'mine', own }, stepsMax });
 
+const equal = (a: unknown, b: unknown): boolean => isDeepStrictEqual(a, b);
 const sorted: Question = (names) => names.toSorted();
 const ORDERED_QUESTIONS: Record<string, Question> = {
   'a list': (names) => [...names],
@@ -177,15 +104,17 @@ const ORDERED_QUESTIONS: Record<string, Question> = {
 };
 
 describe.each(Object.entries(CONTAINERS))('a state that is %s', (_, parts) => {
-  it('is rejected in few steps, if the model does not list it', async () => {
+  it('passes in few steps, and is rejected in few if the model has equal', async () => {
     const { order, andThen } = addInPairs(24);
     const model = buildModel(parts, sorted);
-    expect(await judgeWith(andThen('add', 'a1', true), model, FEW_STEPS)).toMatchObject({ outcome: 'violation' });
-    expect(await judgeWith(andThen('ask', null, order.toSorted()), model)).toMatchObject({ outcome: 'pass' });
+    expect(await judgeWith(andThen('ask', null, order.toSorted()), model, FEW_STEPS)).toMatchObject({
+      outcome: 'pass',
+    });
+    expect(await judgeWith(andThen('add', 'a1', true), { ...model, equal }, FEW_STEPS)).toMatchObject({
+      outcome: 'violation',
+    });
   });
-});
 
-describe.each(Object.entries({ ...CONTAINERS, ...UNWATCHABLE_CONTAINERS }))('a listed state that is %s', (_, parts) => {
   it('is not accused if the model reads any one position among many', async () => {
     const model = buildModel(parts, (names, position) => names[position as number] ?? null);
     for (let swapped = 0; swapped < 99; swapped += 7) {
@@ -230,7 +159,7 @@ it.each(['/', ', ', '-'])(
   },
 );
 
-it('reports no violation if the limits end the search that watches the steps', async () => {
+it('reports no violation if the limits end the search that keeps the order', async () => {
   const model = buildModel(CONTAINERS['a Set'] as Container<unknown>, (names) => [...names]);
   const { order, andThen } = addInPairs(24, [0, 5, 23]);
   const outcomes = new Set<string>();
@@ -264,52 +193,11 @@ it('keeps the order for a step that loops over its own copy of the state', async
   }
 });
 
-it('follows a step into the other methods of its model', async () => {
-  const model = {
-    init: () => ({}),
-    list: (state: object) => keys(state),
-    step(state: object, { f, value }: { f: string; value: Json }, result: Json | undefined) {
-      if (f === 'add') return { ...state, [value as string]: true };
-      return result === undefined || result === this.list(state)[2] ? state : undefined;
-    },
-  };
-  for (const third of ['a1', 'b1'])
-    expect(await judgeWith(addInPairs(4).andThen('third', null, third), model as Model)).toMatchObject({
-      outcome: 'pass',
-    });
-});
-
-it('still merges for a model that saves built-in functions that list nothing', async () => {
-  const { hasOwn } = Object;
-  const has = (state: object, name: string) => {
-    for (const one of [name]) if (one in state) return hasOwn(state, one);
-    return false;
-  };
-  const model = buildModel(container({ ...OBJECT, has, list: () => [] }), sorted);
+it('advises equal if keeping the order leaves a history undecided', async () => {
+  const parts = CONTAINERS['an object'] as Container<unknown>;
   const history = addInPairs(24).andThen('add', 'a1', true);
-  expect(await judgeWith(history, model, FEW_STEPS)).toMatchObject({ outcome: 'violation' });
-});
-
-it.each([
-  [
-    'new Set(s).add(v)',
-    container({ ...(CONTAINERS['a Set'] as Container<Set<string>>), add: (set, name) => new Set([...set, name]) }),
-  ],
-  ['uses a for…in loop', container({ ...OBJECT, list: listByLoop })],
-])('says "%s" if keeping the order leaves a history undecided', async (advice, parts) => {
-  const history = addInPairs(24).andThen('add', 'a1', true);
-  const verdict = await judge(history, { model: { name: 'mine', own: buildModel(parts, sorted) }, timeMs: 1500 });
-  expect(verdict).toMatchObject({ outcome: 'unknown', reasons: [expect.stringContaining(advice)] });
-});
-
-it('leaves the built-in functions as they were', async () => {
-  const listBuiltIns = () => [Map, Set, Map.prototype.keys, Set.prototype.constructor, Object.keys, JSON.stringify];
-  const before = listBuiltIns();
-  await judgeWith(
-    addInPairs(3).andThen('add', 'a1', true),
-    buildModel(CONTAINERS['a Set'] as Container<unknown>, sorted),
-  );
-  expect(listBuiltIns().filter((builtIn, at) => builtIn !== before[at])).toEqual([]);
+  const verdict = await judge(history, { model: { name: 'mine', own: buildModel(parts, sorted) }, memoryBytes: 2e6 });
+  expect(verdict).toMatchObject({ outcome: 'unknown', reasons: [expect.stringContaining('add equal')] });
 });
 
 it.each(Object.keys(CONTAINERS))('shows where the possible states differ, if they are %s', async (name) => {
@@ -483,6 +371,7 @@ it('confirms a violation even if that leaves no time to shrink it', async () => 
   let steps = 0;
   const own: Model = {
     init: model.init,
+    equal,
     step(...args) {
       steps++;
       return model.step(...args);

@@ -28,11 +28,10 @@ export class Portfolio<S, I, O> implements Search {
   private decider: Attempt | Search | undefined;
   private status: SearchStatus = 'more';
 
-  /** @param expectsViolation leaves out the greedy search, which can only find a pass */
-  constructor(model: Model<S, I, O>, timeline: Timeline<I, O>, memoryMax: number, expectsViolation = false) {
+  constructor(model: Model<S, I, O>, timeline: Timeline<I, O>, memoryMax: number) {
     this.createGeneral = () => createGeneralSearch(model, timeline);
     this.memoryMax = memoryMax;
-    this.attempts = [...(expectsViolation ? [] : [new GreedySearch(model, timeline)]), new Sweep(model, timeline)];
+    this.attempts = [new GreedySearch(model, timeline), new Sweep(model, timeline)];
   }
 
   advance(budget: number, interrupted: () => boolean): SearchStatus {
