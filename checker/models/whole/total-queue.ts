@@ -31,8 +31,8 @@ export const totalQueueModel: WholeModel = {
     finalReads: 'repeated',
     // A loss shows only after the drain, so --fail-fast cannot check a running trial.
     isJudgedEarly: false,
-    // A trial without concurrent operations is vacuous.
-    needsOverlap: true,
+    // Order does not count, so a trial needs no concurrent operations.
+    needsOverlap: false,
     // Such stores usually have a leader, so it is a gap in coverage if no fault could target one.
     needsLeader: true,
   },
