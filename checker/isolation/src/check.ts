@@ -46,7 +46,7 @@ export interface CheckOptions {
   readonly expect?: readonly LevelName[];
   /** Further levels to decide with the same effort. They do not affect `valid`. */
   readonly alsoDecide?: readonly LevelName[];
-  /** The events were recorded on one clock, so a read from a transaction that began later fails whatever is expected. */
+  /** The events come from one clock, so a read from a transaction that began later fails whatever is expected. */
   readonly hasClock?: boolean;
   /** Limits for the searches. Levels that need more stay undecided. */
   readonly timeMs?: number | undefined;
