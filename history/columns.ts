@@ -106,7 +106,7 @@ export class OperationColumns {
       this.#objects.push(operation);
       return;
     }
-    if (this.length > this.outcome.length) this.#reserve(Math.max(256, 2 * this.outcome.length));
+    if (this.length > this.outcome.length) this.#reserve(Math.max(256, 4 * this.outcome.length));
     this.#values.push(null);
     this.#results.push(null);
   }

@@ -14,7 +14,7 @@ const MICRO_OPERATIONS: ReadonlySet<Json> = new Set([':r', ':w', ':append', ':re
  */
 export const isStepList = (value: Json | undefined): boolean =>
   Array.isArray(value) &&
-  value.length > 0 &&
+  Array.isArray(value[0]) &&
   value.every(
     (step: Json) =>
       Array.isArray(step) &&

@@ -6,24 +6,30 @@
 import { isUtf8 } from 'node:buffer';
 import { excerpt, HistoryError, READ_LIMITS } from '../format.ts';
 import { CR, LF } from './bytes.ts';
+import { WORD_BYTES_MAX } from './word-cache.ts';
 
 export const NEED_MORE = Symbol('more text is needed');
 
-/** Room behind the text for the 0 that marks its end, and for comparing eight bytes at once. */
-const SPARE_BYTES = 8;
+/** Room behind the text for the 0 that marks its end, and for comparing a whole word at once. */
+const SPARE_BYTES = WORD_BYTES_MAX + 1;
+const NO_BYTES = Buffer.alloc(SPARE_BYTES);
+const NO_VIEW = new DataView(NO_BYTES.buffer, NO_BYTES.byteOffset);
 
 /** Bytes that recur, such as `, :process `, prepared for a quick comparison. */
 export interface Literal {
   readonly length: number;
   readonly lines: number;
-  /** Four bytes each. The last one is padded with zeros, which `mask` hides. */
-  readonly words: Int32Array;
+  /** The first four and the last four bytes, which may overlap. `mask` hides those behind a shorter literal. */
+  readonly first: number;
+  readonly last: number;
   readonly mask: number;
+  /** The bytes between them, four at a time. */
+  readonly middle: readonly number[];
 }
 
 export class ByteReader {
-  protected bytes: Buffer = Buffer.alloc(SPARE_BYTES);
-  #view = new DataView(this.bytes.buffer);
+  protected bytes: Buffer = NO_BYTES;
+  protected view: DataView = NO_VIEW;
   protected end = 0;
   /** Whether no more text will come. */
   protected final = false;
@@ -40,11 +46,11 @@ export class ByteReader {
       throw this.error(`one value is longer than ${READ_LIMITS.itemCharsMax} characters`);
     const end = rest + chunk.length;
     const fits = this.bytes.length >= end + SPARE_BYTES;
-    const bytes = fits ? this.bytes : Buffer.allocUnsafeSlow(end + (end >> 1) + SPARE_BYTES);
-    this.bytes.copy(bytes, 0, this.position, this.end);
+    const bytes = fits ? this.bytes : Buffer.allocUnsafe(end + (end >> 1) + SPARE_BYTES);
+    if (rest > 0) this.bytes.copy(bytes, 0, this.position, this.end);
     bytes.set(chunk, rest);
     bytes[end] = 0;
-    if (!fits) this.#view = new DataView(bytes.buffer);
+    if (!fits) this.view = new DataView(bytes.buffer, bytes.byteOffset);
     this.bytes = bytes;
     this.position = 0;
     this.end = end;
@@ -116,22 +122,20 @@ export class ByteReader {
   /** The bytes that were consumed since this position and line. */
   literalSince(position: number, line: number): Literal {
     const length = this.position - position;
-    const words = Int32Array.from({ length: (length + 3) >> 2 }, (_, at) =>
-      this.#view.getInt32(position + 4 * at, true),
-    );
-    const mask = -1 >>> (8 * (4 * words.length - length));
-    words[words.length - 1] = (words.at(-1) as number) & mask;
-    return { length, lines: this.line - line, words, mask: mask | 0 };
+    const read = (offset: number): number => this.view.getInt32(position + offset, true);
+    const mask = length < 4 ? (1 << (8 * length)) - 1 : -1;
+    const middle: number[] = [];
+    for (let offset = 4; offset + 4 < length; offset += 4) middle.push(read(offset));
+    const last = length > 4 ? read(length - 4) : 0;
+    return { length, lines: this.line - line, first: read(0) & mask, last, mask, middle };
   }
 
   /** Consumes the literal if it comes next. */
-  take({ length, lines, words, mask }: Literal): boolean {
-    const view = this.#view;
-    const start = this.position;
-    if (start + length > this.end) return false;
-    const last = words.length - 1;
-    for (let at = 0; at < last; at++) if (view.getInt32(start + 4 * at, true) !== words[at]) return false;
-    if ((view.getInt32(start + 4 * last, true) & mask) !== words[last]) return false;
+  take({ length, lines, first, last, mask, middle }: Literal): boolean {
+    const { view, position: start } = this;
+    if (start + length > this.end || (view.getInt32(start, true) & mask) !== first) return false;
+    if (length > 4 && view.getInt32(start + length - 4, true) !== last) return false;
+    for (let at = 0; 4 * at + 8 < length; at++) if (view.getInt32(start + 4 * at + 4, true) !== middle[at]) return false;
     this.position = start + length;
     this.line += lines;
     return true;

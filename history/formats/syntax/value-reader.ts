@@ -16,6 +16,7 @@ import { ByteReader, describeInvalidUtf8, NEED_MORE } from './byte-reader.ts';
 import * as BYTE from './bytes.ts';
 import { canonicalJson, encodeMapKey } from './map-keys.ts';
 import { parseEdnNumber, parseJsonNumber } from './numbers.ts';
+import { WORD_BYTES_MAX, WordCache } from './word-cache.ts';
 
 const DIGITS_SAFE = 15;
 const BYTE_ORDER_MARK = [0xef, 0xbb, 0xbf];
@@ -25,6 +26,7 @@ const buildByteTable = (matches: (c: number) => boolean): Uint8Array =>
   new Uint8Array(256).map((_, c) => Number(matches(c)));
 /** Bytes that end a keyword, number or symbol, including the 0 at the end of the text. */
 const ENDS_TOKEN = buildByteTable((c) => c <= BYTE.SPACE || '"(),;[]{}'.includes(String.fromCharCode(c)));
+const INTERRUPTS_STRING = buildByteTable((c) => c === BYTE.QUOTE || c === BYTE.BACKSLASH || c === BYTE.LF || c === 0);
 /** Bytes that may begin something other than a value. */
 const MAY_BE_BLANK = buildByteTable(
   (c) => c <= BYTE.SPACE || c >= 0x80 || c === BYTE.COMMA || c === BYTE.SEMICOLON || c === BYTE.HASH,
@@ -38,17 +40,15 @@ const ESCAPES: ReadonlyMap<string, string> = new Map(Object.entries({ n: '\n', t
 /** Tags of values that Clojure prints but can't read back. Their contents are parsed leniently. */
 const OPAQUE_TAGS: ReadonlySet<string> = new Set(['object', 'error']);
 
-/** A cache of recent words, indexed by a hash of their bytes. Most words in a history repeat a million times. */
-const internedStrings: string[] = new Array(4096).fill('');
-const WORD_BYTES_MAX = 64;
+const TOKENS = new WordCache();
+const EDN_STRINGS = new WordCache();
+const LITERAL_STRINGS = new WordCache();
 /** Reused, so that a list is allocated once, in its final size. */
 const integers: number[] = [];
 
 export class ValueReader extends ByteReader {
   /** Whether invalid tokens are accepted verbatim. */
   #lenient = false;
-  /** Whether the last string has escapes. */
-  #escaped = false;
   /** Whether the input is JSON, where strings are taken literally and a colon follows each name. */
   json = false;
   /** Whether decimals keep all their digits, as in a table. In EDN, one without M is a double. */
@@ -119,7 +119,7 @@ export class ValueReader extends ByteReader {
     }
     if (!this.json) return encodeMapKey(this.value(depth));
     if (c !== BYTE.QUOTE) throw this.error(`a name in quotes was expected: ${this.excerptHere()}`);
-    const name = this.#readString();
+    const name = this.#readString(LITERAL_STRINGS);
     if (this.next() !== BYTE.COLON)
       throw this.error(`a colon was expected after ${excerpt(name)}: ${this.excerptHere()}`);
     this.position++;
@@ -137,7 +137,7 @@ export class ValueReader extends ByteReader {
       case -1:
         throw this.error('the file ends in the middle of a value: it is cut off');
       case BYTE.QUOTE:
-        return this.json ? this.#readString() : encodeEdnString(this.#readString());
+        return this.#readString(this.json ? LITERAL_STRINGS : EDN_STRINGS);
       case BYTE.OPEN_BRACKET:
       case BYTE.OPEN_PAREN:
         this.position++;
@@ -173,38 +173,29 @@ export class ValueReader extends ByteReader {
     const bytes = this.bytes;
     const start = this.position;
     let at = start;
-    let hash = 0;
-    for (let c = bytes[at] as number; ENDS_TOKEN[c] === 0; c = bytes[++at] as number) hash = (hash * 31 + c) | 0;
+    while (ENDS_TOKEN[bytes[at] as number] === 0) at++;
     if (at >= this.end && !this.final) throw NEED_MORE;
     this.position = at;
-    return this.#intern(start, at, hash);
+    return TOKENS.access(this.view, start, at - start) ?? this.#decodeToken(start, at);
   }
 
-  /** Decodes these bytes. Short strings are interned, so that repeats take no extra memory. */
-  #intern(start: number, end: number, hash: number): string {
-    const bytes = this.bytes;
-    const slot = (hash ^ (hash >>> 12)) & (internedStrings.length - 1);
-    const known = internedStrings[slot] as string;
-    if (known.length === end - start) {
-      let at = 0;
-      while (at < known.length && known.charCodeAt(at) === bytes[start + at]) at++;
-      if (at === known.length) return known;
-    }
-    return this.#decodeAndCache(start, end, slot);
+  #decodeToken(start: number, end: number): string {
+    return this.#remember(TOKENS, start, end, this.#decode(start, end));
   }
 
-  #decodeAndCache(start: number, end: number, slot: number): string {
-    const bytes = this.bytes;
-    let high = 0;
-    for (let at = start; at < end; at++) high |= bytes[at] as number;
-    const text = bytes.toString(high < 0x80 ? 'latin1' : 'utf8', start, end);
-    if (high >= 0x80 && !this.#lenient && !isUtf8(bytes.subarray(start, end)))
+  #decode(start: number, end: number): string {
+    const text = this.bytes.toString('utf8', start, end);
+    if (text.includes('\uFFFD') && !this.#lenient && !isUtf8(this.bytes.subarray(start, end)))
       throw this.error(describeInvalidUtf8(text));
-    if (end - start > WORD_BYTES_MAX) return text;
-    // As a property name, a keyword becomes the one copy that V8 compares by address.
-    internedStrings[slot] =
-      bytes[start] === BYTE.COLON && end - start < 12 ? (Object.keys({ [text]: 0 })[0] as string) : text;
-    return internedStrings[slot];
+    return text;
+  }
+
+  /** Leaves out invalid bytes, which another reader may have to refuse. */
+  #remember(cache: WordCache, start: number, end: number, text: string): string {
+    if (end - start > WORD_BYTES_MAX || text.includes('\uFFFD')) return text;
+    // As a property name, a word without digits becomes the one copy that V8 compares by address.
+    const word = /\d/.test(text) ? text : (Object.keys({ [text]: 0 })[0] as string);
+    return cache.access(this.view, start, end - start, word) as string;
   }
 
   /** Most tokens are integers, which are parsed without allocating a string. */
@@ -243,35 +234,41 @@ export class ValueReader extends ByteReader {
     throw this.error(`not a number: ${excerpt(token)}`);
   }
 
-  /** Consumes a string and returns the raw text between its quotes. */
-  #readRawString(): string {
+  /** Consumes a string, and returns the position of its closing quote. */
+  #skipString(): number {
     const bytes = this.bytes;
-    const start = this.position + 1;
-    let at = start;
-    let hash = 0;
+    let at = this.position + 1;
     let lines = 0;
-    this.#escaped = false;
-    for (let c = bytes[at] as number; c !== BYTE.QUOTE; c = bytes[++at] as number) {
-      if (c === BYTE.BACKSLASH) {
-        this.#escaped = true;
-        if (++at >= this.end) break;
-      } else if (c === BYTE.LF) lines++;
-      else if (c === 0 && at >= this.end) break;
-      hash = (hash * 31 + c) | 0;
-    }
-    if (at >= this.end) {
-      if (this.final) throw this.error('the file ends in the middle of a string: it is cut off');
-      throw NEED_MORE;
+    for (;;) {
+      while (INTERRUPTS_STRING[bytes[at] as number] === 0) at++;
+      if (at >= this.end) {
+        if (this.final) throw this.error('the file ends in the middle of a string: it is cut off');
+        throw NEED_MORE;
+      }
+      if (bytes[at] === BYTE.QUOTE) break;
+      if (bytes[at] === BYTE.LF) lines++;
+      at += bytes[at] === BYTE.BACKSLASH ? 2 : 1;
     }
     this.position = at + 1;
-    const text = this.#intern(start, at, hash);
     this.line += lines;
-    return text;
+    return at;
   }
 
-  #readString(): string {
-    const raw = this.#readRawString();
-    if (!this.#escaped) return raw;
+  #readString(cache: WordCache): string {
+    const start = this.position + 1;
+    const end = this.#skipString();
+    return cache.access(this.view, start, end - start) ?? this.#decodeString(cache, start, end);
+  }
+
+  #decodeString(cache: WordCache, start: number, end: number): string {
+    const raw = this.#decode(start, end);
+    const isEscaped = raw.includes('\\');
+    const text = isEscaped ? this.#unescape(raw) : raw;
+    const value = cache === EDN_STRINGS ? encodeEdnString(text) : text;
+    return isEscaped ? value : this.#remember(cache, start, end, value);
+  }
+
+  #unescape(raw: string): string {
     return raw.replace(/\\(u[0-9a-fA-F]{4}|[0-7]{1,3}|[\s\S])/g, (_, code: string) => {
       if (code === '"' || code === '\\' || (code === '/' && this.json)) return code;
       const known = ESCAPES.get(code);
@@ -389,13 +386,13 @@ export class ValueReader extends ByteReader {
     }
     this.position++;
     // A regular expression: its backslashes are literal.
-    if (c === BYTE.QUOTE) return `#"${this.#readRawString()}"`;
+    if (c === BYTE.QUOTE) return `#"${this.#decode(this.position + 1, this.#skipString())}"`;
     const tag = this.#readToken();
     // Symbolic values: ##Inf, ##-Inf, ##NaN; and vars: #'user/f.
     if (tag.startsWith('#') || tag.startsWith("'")) return `#${tag}`;
     if (tag === '') throw this.error(`an unexpected character: ${this.excerptHere()}`);
     const next = this.next();
-    if (next === BYTE.QUOTE) return `#${tag} ${JSON.stringify(this.#readString())}`;
+    if (next === BYTE.QUOTE) return `#${tag} ${JSON.stringify(this.#readString(LITERAL_STRINGS))}`;
     if (OPAQUE_TAGS.has(tag)) return this.readLeniently(depth + 1);
     if (next !== BYTE.OPEN_BRACE || !tag.startsWith(':') || depth >= READ_LIMITS.nestingMax)
       return this.value(depth + 1);
