@@ -65,6 +65,7 @@ export class OperationColumns {
   #nodes = new Int32Array(0);
   readonly #texts = new Dictionary<string | null>();
   #objects: MutableOperation[] | undefined;
+  #byInvocation: Int32Array | undefined;
   #byKey: readonly Int32Array[] | undefined;
   #representatives: readonly number[] | null | undefined;
 
@@ -125,6 +126,7 @@ export class OperationColumns {
 
   update(field: 'process' | 'invokedAt' | 'completedAt', position: number, number: number): void {
     this[field][position] = number;
+    this.#byInvocation = this.#byKey = undefined;
     if (this.#objects !== undefined) (this.#objects[position] as MutableOperation)[field] = number;
   }
 
@@ -148,7 +150,12 @@ export class OperationColumns {
 
   errorAt(position: number): string | null {
     if (this.#objects !== undefined) return this.at(position).error;
-    return this.#texts.names[this.#errors[position] as number] as string | null;
+    return this.#textAt(this.#errors, position);
+  }
+
+  #textAt(column: Int32Array, position: number): string | null {
+    const { names } = this.#texts;
+    return names.length === 1 ? null : (names[column[position] as number] as string | null);
   }
 
   at(position: number): Operation {
@@ -165,7 +172,7 @@ export class OperationColumns {
       error: this.errorAt(position),
       invokedAt: unbox(this.invokedAt[position] as number),
       completedAt: Number.isNaN(completedAt) ? null : unbox(completedAt),
-      node: this.#texts.names[this.#nodes[position] as number] as string | null,
+      node: this.#textAt(this.#nodes, position),
     };
   }
 
@@ -186,17 +193,26 @@ export class OperationColumns {
   /** All operations as objects. They are built at the first use. */
   get objects(): MutableOperation[] {
     if (this.#objects !== undefined) return this.#objects;
-    this.#objects = Array.from({ length: this.length }, (_, position) => this.at(position));
+    const objects = new Array<Operation>(this.length);
+    for (let position = 0; position < objects.length; position++) objects[position] = this.at(position);
+    this.#objects = objects;
     this.#values = [];
     this.#results = [];
     return this.#objects;
   }
 
+  /** The positions in the order of their invocations. */
+  get byInvocation(): Int32Array {
+    if (this.#byInvocation !== undefined) return this.#byInvocation;
+    const positions = new Int32Array(this.length);
+    for (let position = 0; position < positions.length; position++) positions[position] = position;
+    this.#byInvocation = sortPositions(positions, this.invokedAt);
+    return positions;
+  }
+
   /** For each code of a key, the positions of its operations in the order of their invocations. */
   get byKey(): readonly Int32Array[] {
-    this.#byKey ??= groupByCode(this.key.subarray(0, this.length), this.keys.names.length).map((positions) =>
-      sortPositions(positions, this.invokedAt),
-    );
+    this.#byKey ??= groupByCode(this.byInvocation, this.key, this.keys.names.length);
     return this.#byKey;
   }
 
@@ -272,25 +288,34 @@ function classifyArgument(access: RegisterAccess, value: Json): number {
 }
 
 /** A counting sort. */
-function groupByCode(codes: Int32Array, codeCount: number): Int32Array[] {
+function groupByCode(positions: Int32Array, codes: Int32Array, codeCount: number): Int32Array[] {
   const ends = new Int32Array(codeCount + 1);
-  for (let at = 0; at < codes.length; at++) (ends[(codes[at] as number) + 1] as number)++;
+  for (let at = 0; at < positions.length; at++) (ends[(codes[at] as number) + 1] as number)++;
   for (let code = 1; code < codeCount; code++) (ends[code] as number) += ends[code - 1] as number;
-  const positions = new Int32Array(codes.length);
-  for (let at = 0; at < codes.length; at++) positions[(ends[codes[at] as number] as number)++] = at;
-  return Array.from({ length: codeCount }, (_, code) => positions.subarray(ends[code - 1] ?? 0, ends[code]));
+  const grouped = new Int32Array(positions.length);
+  for (let at = 0; at < positions.length; at++) {
+    const position = positions[at] as number;
+    grouped[(ends[codes[position] as number] as number)++] = position;
+  }
+  return Array.from({ length: codeCount }, (_, code) => grouped.subarray(ends[code - 1] ?? 0, ends[code]));
 }
 
 /** Sorts in place, and keeps ties in order. Histories are nearly sorted, so a bounded insertion sort comes first. */
 export function sortPositions(positions: Int32Array, times: Float64Array): Int32Array {
-  let movesLeft = 32 * positions.length;
-  for (let next = 1; next < positions.length && movesLeft > 0; next++) {
+  if (sortByInsertion(positions, times, 32 * positions.length)) return positions;
+  return positions.sort((a, b) => (times[a] as number) - (times[b] as number) || a - b);
+}
+
+function sortByInsertion(positions: Int32Array, times: Float64Array, movesMax: number): boolean {
+  for (let next = 1, moves = 0; next < positions.length; next++) {
     const position = positions[next] as number;
+    const time = times[position] as number;
     let at = next;
-    for (; at > 0 && (times[positions[at - 1] as number] as number) > (times[position] as number); at--)
+    for (; at > 0 && (times[positions[at - 1] as number] as number) > time; at--)
       positions[at] = positions[at - 1] as number;
     positions[at] = position;
-    movesLeft -= next - at;
+    moves += next - at;
+    if (moves > movesMax) return false;
   }
-  return movesLeft > 0 ? positions : positions.sort((a, b) => (times[a] as number) - (times[b] as number) || a - b);
+  return true;
 }

@@ -53,7 +53,7 @@ export function findLosses(recorded: readonly Operation[], verdict: Verdict, clu
     .map(({ key }) => byKey.get(key) ?? [])
     .filter((part) => part.some(isPlainRead));
   const evidence = buildLossEvidence(operations, verdict, cluster, new Set(failing.flatMap(findLaggingNodes)));
-  const parts = [...byKey.values()];
+  const parts = hasRegisters ? [] : [...byKey.values()];
   const lost = new Set([
     ...parts.flatMap(findLostQueueElements),
     ...failing.flatMap((part) => findLostRegisterWrites(part, evidence)),

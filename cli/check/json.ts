@@ -24,11 +24,12 @@ export function buildCheckedFileJson(checked: CheckedFile): object {
 }
 
 /** Lists the operation that each anomaly blames, with its position, client and times as the file writes them. */
-function listCulprits({ verdict, operations, notation, placeOf }: CheckedFile): object[] {
+function listCulprits(checked: CheckedFile): object[] {
+  const { verdict, notation, placeOf } = checked;
   const formatTime = (time: number | null): string | null =>
     time === null ? null : notation?.clock === undefined ? String(time) : formatFileTime(time, notation.clock);
   return (verdict?.anomalies ?? [])
-    .flatMap(({ culprit }) => operations.find(({ index }) => index === culprit) ?? [])
+    .flatMap(({ culprit }) => checked.operations.find(({ index }) => index === culprit) ?? [])
     .map(({ index, process, invokedAt, completedAt }) => ({
       operation: index,
       place: placeOf?.(index) ?? null,

@@ -7,7 +7,7 @@
  * An operation without an end time does not block the next one: its client abandoned it at an unrecorded time.
  */
 
-import { INFO, type OperationColumns, sortPositions } from '../../columns.ts';
+import { INFO, type OperationColumns } from '../../columns.ts';
 
 export interface ProcessCheck {
   /** The list positions of two overlapping operations of the same process; null if there are none. */
@@ -18,10 +18,7 @@ export interface ProcessCheck {
 
 /** Accepts operations in any order. Takes linear time if they are sorted by invocation, as in nearly all files. */
 export function checkProcessesAreSequential(history: OperationColumns): ProcessCheck {
-  const { invokedAt, completedAt, outcome } = history;
-  const order = new Int32Array(history.length);
-  for (let at = 0; at < order.length; at++) order[at] = at;
-  sortPositions(order, invokedAt);
+  const { invokedAt, completedAt, outcome, byInvocation: order } = history;
   const latest = new Map<number, { position: number; start: number; end: number; isRetired: boolean }>();
   let reused = 0;
   for (let i = 0; i < order.length; i++) {

@@ -289,10 +289,12 @@ export class RecordFields {
 
   #parseCells(cells: RecordValues, decimalComma: boolean): RecordValues {
     const values = cells.slice();
-    for (const { at, isText } of this.plan.columns) {
-      const cell = cells[at] as string | undefined;
-      const text = decimalComma && cell !== undefined ? replaceDecimalComma(cell) : cell;
-      values[at] = text === undefined || isText ? text : parseCell(text);
+    for (const { at, isText, slot } of this.plan.columns) {
+      const cell = cells[at];
+      if (typeof cell === 'number' && (slot === FIELD.f || slot === FIELD.type)) values[at] = String(cell);
+      if (typeof cell !== 'string') continue;
+      const text = decimalComma ? replaceDecimalComma(cell) : cell;
+      values[at] = isText ? text : parseCell(text);
     }
     return values;
   }

@@ -35,8 +35,11 @@ function escapeStrayQuotes(row: string, separator: string): string {
 
 export const replaceDecimalComma = (cell: string): string => cell.replace(/^(-?\d+),(\d+(?:E[+-]\d+)?)$/, '$1.$2');
 
+const MAY_BE_VALUE = /^(?:[-\d[{"(<#]|nil$|null$|none$|undefined$|n\/a$|true$|false$)/i;
+
 /** Parses a cell as a number, nil, boolean or list, and otherwise as a string. */
 export function parseCell(cell: string): Json {
+  if (!MAY_BE_VALUE.test(cell)) return cell;
   if (/^(?:0|[1-9]\d{0,14})$/.test(cell)) return Number(cell);
   if (/^(?:-|nil|null|none|undefined|\(nil\)|<(?:nil|null|none)>|#?n\/a)$/i.test(cell)) return null;
   if (/^(?:true|false)$/i.test(cell)) return cell.toLowerCase() === 'true';

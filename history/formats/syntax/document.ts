@@ -99,7 +99,8 @@ export class DocumentParser {
       try {
         if (this.#table !== null) {
           if (reader.rest === 0) return;
-          this.#readRow(this.#table, line);
+          const cells = this.#table.readRow(reader);
+          if (cells !== null) this.#sink.add(this.#table.layout, cells, line);
           continue;
         }
         const c = reader.next();
@@ -226,13 +227,5 @@ export class DocumentParser {
       throw new HistoryError(describeInvalidUtf8(text), line);
     if (record !== null) this.#sink.add(record.layout, record.values, line);
     else if (this.#table === null && /[\p{L}\d]/u.test(text)) this.#audit.ignore(OTHER_LINES, line);
-  }
-
-  #readRow(table: TableParser, line: number): void {
-    const row = table.takeRow(this.#reader);
-    const cells = table.cellsOf(row, line);
-    if (cells === null) return;
-    if (!this.#reader.isLineUtf8) throw new HistoryError(describeInvalidUtf8(row.text), line);
-    this.#sink.add(table.layout, cells, line);
   }
 }

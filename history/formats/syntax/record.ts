@@ -12,7 +12,7 @@ export type Syntax = 'EDN' | 'JSON' | 'log' | 'rows' | 'log rows' | 'name=value'
 export interface RecordLayout {
   readonly syntax: Syntax;
   readonly names: readonly string[];
-  /** Whether the values are text that has yet to be parsed. An empty cell is undefined. */
+  /** Whether the strings among the values have yet to be parsed. An empty cell is undefined. */
   readonly cells?: { readonly decimalComma: boolean };
   readonly isJson?: boolean;
 }

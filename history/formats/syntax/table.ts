@@ -4,9 +4,10 @@ import { FIELD, type FieldNames } from '../dialect/field-names.ts';
 import { parseEventType } from '../dialect/vocabulary.ts';
 import { excerpt, HistoryError } from '../format.ts';
 import type { ReadAudit } from '../read-audit.ts';
-import type { ByteReader } from './byte-reader.ts';
+import { describeInvalidUtf8 } from './byte-reader.ts';
 import { BLANKS, SEPARATORS, splitCells } from './cells.ts';
 import type { RecordLayout, RecordValues } from './record.ts';
+import type { ValueReader } from './value-reader.ts';
 
 const CELL_LINES_MAX = 1000;
 const UNCLOSED_QUOTE =
@@ -14,11 +15,6 @@ const UNCLOSED_QUOTE =
 const OTHER_ROWS = 'rows without an operation';
 /** Tells a header from data and prose: at most three words, which do not begin with a digit. */
 const COLUMN_NAME = /^(?:[^\s\d[{]\S*(?: \S+){0,2})?$/;
-
-interface Row {
-  readonly text: string;
-  readonly cells: readonly string[];
-}
 
 export class TableParser {
   readonly layout: RecordLayout;
@@ -60,28 +56,34 @@ export class TableParser {
     this.#functionColumns = columnsOf(FIELD.f);
   }
 
+  /** Null for a row that holds no record. */
+  readRow(reader: ValueReader): RecordValues | null {
+    const { position, line } = reader;
+    const cells = this.#separator === BLANKS ? null : reader.readCells(this.#separator.charCodeAt(0));
+    const time = this.#typeAndTimeColumns[0] ?? 0;
+    const isRegular = cells?.length === this.layout.names.length && cells[time] !== undefined && cells[time] !== this.layout.names[time];
+    if (isRegular && !this.#isFirst) return cells;
+    reader.rewind(position, line);
+    return this.#readIrregularRow(reader);
+  }
+
   /** A quoted cell may span several lines. */
-  takeRow(reader: ByteReader): Row {
+  #readIrregularRow(reader: ValueReader): RecordValues | null {
     const { line } = reader;
     let text = reader.restOfLine();
     reader.endLine();
-    let cells = splitCells(text, this.#separator);
-    for (let lines = 1; cells === null; lines++) {
+    let split = splitCells(text, this.#separator);
+    for (let lines = 1; split === null; lines++) {
       reader.requireBuffered(1);
       if (reader.rest === 0 || lines === CELL_LINES_MAX) throw new HistoryError(UNCLOSED_QUOTE, line);
       const more = reader.restOfLine();
       reader.endLine();
       text += `\n${more}`;
-      if (more.includes('"')) cells = splitCells(text, this.#separator);
+      if (more.includes('"')) split = splitCells(text, this.#separator);
     }
-    return { text, cells };
-  }
-
-  /** Null for a row that holds no record. */
-  cellsOf(row: Row, line: number): RecordValues | null {
-    const { text } = row;
+    if (!reader.isLineUtf8) throw new HistoryError(describeInvalidUtf8(text), line);
     const { names } = this.layout;
-    const cells = row.cells.map((cell) => cell.trim() || undefined);
+    const cells = split.map((cell) => cell.trim() || undefined);
     // Concatenated tables repeat their header.
     if (cells.every((cell, at) => cell === undefined || cell === names[at])) return null;
     // The header may be followed by a row of units or a divider, and the table by notes or totals.

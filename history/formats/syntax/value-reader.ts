@@ -105,6 +105,42 @@ export class ValueReader extends ByteReader {
     return sequence.every((byte, ahead) => this.peek(ahead) === byte);
   }
 
+  /**
+   * Reads a line of a table: plain integers as numbers, other cells as trimmed text, and empty ones as undefined.
+   * Returns null, and consumes nothing, if the line has quotes that do more than enclose a cell.
+   */
+  readCells(separator: number): (string | number | undefined)[] | null {
+    const { bytes } = this;
+    const cells: (string | number | undefined)[] = [];
+    for (let at = this.position; ; at++) {
+      const isQuoted = bytes[at] === BYTE.QUOTE;
+      const start = isQuoted ? ++at : at;
+      let number = 0;
+      let c = bytes[at] as number;
+      for (; c >= BYTE.ZERO && c <= BYTE.NINE; c = bytes[++at] as number) number = number * 10 + (c - BYTE.ZERO);
+      const digits = at - start;
+      while ((c !== separator || isQuoted) && c !== BYTE.QUOTE && c !== BYTE.LF && c !== BYTE.CR && c !== 0)
+        c = bytes[++at] as number;
+      const end = at;
+      if (isQuoted !== (c === BYTE.QUOTE)) return null;
+      if (isQuoted) c = bytes[++at] as number;
+      if (c !== separator && c !== BYTE.LF && c !== BYTE.CR) return null;
+      if (end === start) cells.push(undefined);
+      else if (digits === end - start && digits <= DIGITS_SAFE && (digits === 1 || bytes[start] !== BYTE.ZERO))
+        cells.push(number);
+      else cells.push((LITERAL_STRINGS.access(this.view, start, end - start) ?? this.#decodeCell(start, end)).trim() || undefined);
+      if (c === separator) continue;
+      this.position = at;
+      this.endLine();
+      return cells;
+    }
+  }
+
+  #decodeCell(start: number, end: number): string {
+    const text = this.#decode(start, end);
+    return text.includes('\\') ? text : this.#remember(LITERAL_STRINGS, start, end, text);
+  }
+
   /** Moves past the `#tag` that comes next. */
   skipTag(): void {
     this.#readToken();

@@ -146,6 +146,11 @@ export const kv = (options: KvOptions = {}): KvModel => {
     replay() {
       const state = new Map<string, Value>();
       return (input, output) => {
+        if (input.f !== 'txn') {
+          const value = applyStep(valueIn(state, input.key), input, output);
+          if (value !== undefined && input.f !== 'get') state.set(input.key, value);
+          return value !== undefined;
+        }
         const written = computeWrites(state, input, output);
         applyWrites(state, written ?? []);
         return written !== undefined;
