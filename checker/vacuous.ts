@@ -3,6 +3,7 @@
  * thresholds are low on purpose: they should catch a trial that malfunctioned, not one that was merely short.
  */
 
+import { type History, listOperations, OperationColumns } from '../history/columns.ts';
 import { findMostCommonError } from '../history/common-error.ts';
 import { namesOfFault } from '../history/fault-names.ts';
 import type { Json, Operation } from '../history/operation.ts';
@@ -85,12 +86,12 @@ export function findNeverSucceededReasons(
  * For a history that was not recorded by a trial: turns a pass into `vacuous` unless some response could have been
  * wrong. The bar is lower than for a trial, because we do not know how the history was produced.
  */
-export function markVacuousIfUntested(
-  verdict: Verdict,
-  operations: readonly Operation[],
-  model: string | UserModel = 'auto',
-): Verdict {
-  const reasons = verdict.outcome === 'pass' ? findVacuousHistoryReasons(operations, model) : [];
+export function markVacuousIfUntested(verdict: Verdict, history: History, model: string | UserModel = 'auto'): Verdict {
+  if (verdict.outcome !== 'pass') return verdict;
+  const examples = history instanceof OperationColumns ? history.representatives : history;
+  if (findVacuousHistoryReasons(examples, model).length === 0) return verdict;
+  // The reasons count all operations.
+  const reasons = findVacuousHistoryReasons(listOperations(history), model);
   return reasons.length === 0
     ? verdict
     : { ...verdict, outcome: 'vacuous', ...buildVerdictReasons([...reasons, ...reasonsOf(verdict)]) };

@@ -18,10 +18,13 @@ class Dictionary<Name> {
   readonly #codes = new Map<Name, number>();
 
   codeOf(name: Name): number {
+    // Comparing with the first few is much faster than hashing.
+    const { names } = this;
+    for (let code = 0; names.length <= 4 && code < names.length; code++) if (names[code] === name) return code;
     const known = this.#codes.get(name);
     if (known !== undefined) return known;
-    this.#codes.set(name, this.names.length);
-    return this.names.push(name) - 1;
+    this.#codes.set(name, names.length);
+    return names.push(name) - 1;
   }
 }
 
@@ -64,6 +67,7 @@ export class OperationColumns {
   #errors = new Int32Array(0);
   #nodes = new Int32Array(0);
   readonly #texts = new Dictionary<string | null>();
+  #hasNodes = false;
   #objects: MutableOperation[] | undefined;
   #byInvocation: Int32Array | undefined;
   #byKey: readonly Int32Array[] | undefined;
@@ -121,7 +125,9 @@ export class OperationColumns {
     this.#values[position] = operation.value;
     this.#results[position] = operation.result;
     if (operation.error !== null) this.#errors[position] = this.#texts.codeOf(operation.error);
-    if (operation.node !== null) this.#nodes[position] = this.#texts.codeOf(operation.node);
+    if (operation.node === null) return;
+    this.#nodes[position] = this.#texts.codeOf(operation.node);
+    this.#hasNodes = true;
   }
 
   update(field: 'process' | 'invokedAt' | 'completedAt', position: number, number: number): void {
@@ -190,6 +196,16 @@ export class OperationColumns {
     return found;
   }
 
+  /**
+   * The operations of these keys, and the last one for the length of the history. It is all operations if they are
+   * objects already, or if they name nodes, which a diagnosis counts.
+   */
+  selectKeys(keys: ReadonlySet<string | null>): readonly Operation[] {
+    if (this.#objects !== undefined || this.#hasNodes) return this.objects;
+    const parts = this.byKey.filter((_, code) => keys.has(this.keys.names[code] as string | null));
+    return this.select(Int32Array.from(new Set([...parts.flatMap((part) => [...part]), this.length - 1])).sort());
+  }
+
   /** All operations as objects. They are built at the first use. */
   get objects(): MutableOperation[] {
     if (this.#objects !== undefined) return this.#objects;
@@ -218,8 +234,9 @@ export class OperationColumns {
 
   /**
    * The history without the operations that repeat the form of an earlier one. So it shows which functions, outcomes,
-   * errors, answers of updates and types of values occur together, usually in a dozen operations. Only histories of
-   * registers and key-value stores get shorter, and only while they have no objects: otherwise this is `objects`.
+   * errors, flags and types of values occur together, usually in a dozen operations. It answers whether some or every
+   * operation has a form, and never how many. Only plain histories of registers and key-value stores get shorter, and
+   * only while they have no objects: otherwise this is `objects`.
    */
   get representatives(): readonly Operation[] {
     if (this.#objects !== undefined) return this.#objects;
@@ -235,19 +252,17 @@ export class OperationColumns {
     const positions: number[] = [];
     for (let position = 0; position < this.length; position++) {
       const f = this.f[position] as number;
-      const value = this.valueAt(position);
+      const access = accesses[f] as RegisterAccess;
       const result = this.resultAt(position);
-      const error = this.errorAt(position);
-      const valueType = classifyArgument(accesses[f] as RegisterAccess, value);
+      // What such an answer means depends on the rest of the history.
+      if (access !== 'read' && result !== null && typeof result !== 'boolean') return null;
+      const valueType = classifyArgument(access, this.valueAt(position));
       const resultType = classifyScalar(result);
-      const flags =
-        (this.key[position] === nullKey ? 4 : 0) |
-        (result !== null && value === result ? 2 : 0) |
-        (Number.isNaN(this.completedAt[position]) ? 1 : 0);
+      const flags = (this.key[position] === nullKey ? 2 : 0) | (Number.isNaN(this.completedAt[position]) ? 1 : 0);
       const types =
-        (f << 11) | ((this.outcome[position] as number) << 9) | (valueType << 6) | (resultType << 3) | flags;
-      const answer = accesses[f] === 'read' || resultType === OTHER ? null : result;
-      const form = error === null && answer === null ? types : `${types} ${JSON.stringify([error, answer])}`;
+        (f << 10) | ((this.outcome[position] as number) << 8) | (valueType << 5) | (resultType << 2) | flags;
+      const error = this.errorAt(position);
+      const form = error === null ? types : `${types} ${error}`;
       if (valueType !== OTHER && resultType !== OTHER && forms.has(form)) continue;
       forms.add(form);
       if (positions.push(position) > REPRESENTATIVES_MAX) return null;

@@ -34,8 +34,10 @@ export interface CheckedFile {
   readonly starterMap?: string;
   /** Null if the file could not be judged. */
   readonly verdict: Verdict | null;
-  /** The operations, kept so that a report can show them. */
+  /** The operations, kept so that a report can show them. They are built at the first use. */
   readonly operations: readonly Operation[];
+  /** Enough of them to describe a violation. */
+  readonly listSuspects?: () => readonly Operation[];
   readonly notation?: Notation;
   /** What the reader understood of the file, even if it then refused it. */
   readonly reading?: ParseSummary;

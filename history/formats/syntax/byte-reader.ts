@@ -135,7 +135,8 @@ export class ByteReader {
     const { view, position: start } = this;
     if (start + length > this.end || (view.getInt32(start, true) & mask) !== first) return false;
     if (length > 4 && view.getInt32(start + length - 4, true) !== last) return false;
-    for (let at = 0; 4 * at + 8 < length; at++) if (view.getInt32(start + 4 * at + 4, true) !== middle[at]) return false;
+    for (let at = 0; 4 * at + 8 < length; at++)
+      if (view.getInt32(start + 4 * at + 4, true) !== middle[at]) return false;
     this.position = start + length;
     this.line += lines;
     return true;

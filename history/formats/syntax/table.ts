@@ -61,7 +61,10 @@ export class TableParser {
     const { position, line } = reader;
     const cells = this.#separator === BLANKS ? null : reader.readCells(this.#separator.charCodeAt(0));
     const time = this.#typeAndTimeColumns[0] ?? 0;
-    const isRegular = cells?.length === this.layout.names.length && cells[time] !== undefined && cells[time] !== this.layout.names[time];
+    const isRegular =
+      cells?.length === this.layout.names.length &&
+      cells[time] !== undefined &&
+      cells[time] !== this.layout.names[time];
     if (isRegular && !this.#isFirst) return cells;
     reader.rewind(position, line);
     return this.#readIrregularRow(reader);

@@ -128,7 +128,10 @@ export class ValueReader extends ByteReader {
       if (end === start) cells.push(undefined);
       else if (digits === end - start && digits <= DIGITS_SAFE && (digits === 1 || bytes[start] !== BYTE.ZERO))
         cells.push(number);
-      else cells.push((LITERAL_STRINGS.access(this.view, start, end - start) ?? this.#decodeCell(start, end)).trim() || undefined);
+      else
+        cells.push(
+          (LITERAL_STRINGS.access(this.view, start, end - start) ?? this.#decodeCell(start, end)).trim() || undefined,
+        );
       if (c === separator) continue;
       this.position = at;
       this.endLine();
@@ -229,8 +232,8 @@ export class ValueReader extends ByteReader {
   /** Leaves out invalid bytes, which another reader may have to refuse. */
   #remember(cache: WordCache, start: number, end: number, text: string): string {
     if (end - start > WORD_BYTES_MAX || text.includes('\uFFFD')) return text;
-    // As a property name, a word without digits becomes the one copy that V8 compares by address.
-    const word = /\d/.test(text) ? text : (Object.keys({ [text]: 0 })[0] as string);
+    // As a property name, a word such as :invoke becomes the one copy that V8 compares by address.
+    const word = /^:?[a-z]+$/.test(text) ? (Object.keys({ __proto__: null, [text]: 0 })[0] as string) : text;
     return cache.access(this.view, start, end - start, word) as string;
   }
 

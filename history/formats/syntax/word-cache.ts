@@ -4,7 +4,8 @@
  */
 
 export const WORD_BYTES_MAX = 12;
-const SLOTS = 2 ** 13;
+const SLOT_BITS = 12;
+const SLOTS = 2 ** SLOT_BITS;
 
 /** For each length, the masks that keep so many bytes of three integers. */
 const MASKS = Int32Array.from({ length: 4 * (WORD_BYTES_MAX + 1) }, (_, at) => {
@@ -24,7 +25,7 @@ export class WordCache {
     const a = view.getInt32(start, true) & (MASKS[4 * length] as number);
     const b = view.getInt32(start + 4, true) & (MASKS[4 * length + 1] as number);
     const c = view.getInt32(start + 8, true) & (MASKS[4 * length + 2] as number);
-    const slot = Math.imul(a ^ Math.imul(b ^ Math.imul(c, 0x2c1b3c6d), 0x85ebca6b), 0x9e3779b1) >>> 19;
+    const slot = Math.imul(a ^ Math.imul(b ^ Math.imul(c, 0x2c1b3c6d), 0x85ebca6b), 0x9e3779b1) >>> (32 - SLOT_BITS);
     const at = 4 * slot;
     if (word === undefined) {
       const isKnown = keys[at] === a && keys[at + 1] === b && keys[at + 2] === c && keys[at + 3] === length + 1;
