@@ -46,7 +46,7 @@ export const listOperations = (history: History): readonly Operation[] =>
 /**
  * An operation's "position" is its row. Typed columns may be longer than `length`.
  *
- * Once `objects` has been used, the objects are the history. Whoever changes them takes `refreshed()` afterwards.
+ * Once `objects` has been used, the objects are the history. Whoever changes them calls `refresh` afterwards.
  */
 export class OperationColumns {
   length = 0;
@@ -59,8 +59,8 @@ export class OperationColumns {
   /** Codes of `functions` and of `keys`. */
   f = new Int32Array(0);
   key = new Int32Array(0);
-  readonly functions = new Dictionary<string>();
-  readonly keys = new Dictionary<string | null>();
+  functions = new Dictionary<string>();
+  keys = new Dictionary<string | null>();
   #values: Json[] = [];
   #results: Json[] = [];
   /** Codes of `#texts`. */
@@ -81,14 +81,20 @@ export class OperationColumns {
     if (history instanceof OperationColumns) return history;
     const columns = new OperationColumns();
     columns.#objects = history as MutableOperation[];
-    columns.#reserve(history.length);
-    while (columns.length < history.length) columns.#setTyped(columns.length, history[columns.length++] as Operation);
-    return columns;
+    return columns.refresh();
   }
 
-  /** Columns that agree with the objects, if there are any. */
-  refreshed(): OperationColumns {
-    return this.#objects === undefined ? this : OperationColumns.of(this.#objects);
+  /** Makes the columns agree with the objects, if there are any. */
+  refresh(): this {
+    const objects = this.#objects;
+    if (objects === undefined) return this;
+    this.length = objects.length;
+    this.functions = new Dictionary();
+    this.keys = new Dictionary();
+    this.#byInvocation = this.#byKey = undefined;
+    if (this.length > this.outcome.length) this.#reserve(this.length);
+    for (let at = 0; at < objects.length; at++) this.#setTyped(at, objects[at] as Operation);
+    return this;
   }
 
   #reserve(rows: number): void {

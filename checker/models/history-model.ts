@@ -108,8 +108,8 @@ export interface HistoryModel extends NamedModel {
   readonly byKey: boolean;
   /**
    * Set if each key is a register or a text, and only a transaction can connect keys. Such a model is judged from the
-   * columns of a history (column-search.ts). It may get only `OperationColumns.representatives` in the methods that take all
-   * operations, and gets the rest if one of them then has something to change or to report.
+   * columns of a history (column-search.ts). Its methods that take all operations may get only the history's
+   * `representatives`. They get the rest if one of them then has something to change or to report.
    */
   readonly hasRegisters?: true;
   /**

@@ -47,7 +47,7 @@ export function interpretHistory(
     if (requestedFormat !== 'auto' && requestedFormat !== format)
       notes.unshift(`--format ${requestedFormat} does not fit the file, which was read as ${format}`);
     const initialUnknown = FORMATS.find((candidate) => candidate.name === format)?.initialUnknown ?? false;
-    return { ...history, operations: history.operations.refreshed(), notes, format, initialUnknown };
+    return { ...history, operations: history.operations.refresh(), notes, format, initialUnknown };
   } catch (error) {
     throw error instanceof HistoryError ? error.in(name) : error;
   }

@@ -18,9 +18,9 @@ type Model = keyof typeof FUNCTIONS;
 const MODELS = Object.keys(FUNCTIONS) as Model[];
 
 /** Overlapping calls on eight keys, which take effect in the order of their indexes. Some time out, and half of those are lost. */
-function generateHistory(model: Model, seed: number): MutableOperation[] {
-  const draws = fc.sample(fc.noBias(fc.nat(9999)), { seed, numRuns: 7 * COLUMN_SEARCH_OPERATIONS_MIN }).values();
-  const draw = (limit: number): number => (draws.next().value as number) % limit;
+async function generateHistory(model: Model, seed: number): Promise<MutableOperation[]> {
+  const draws = await fc.sample(fc.noBias(fc.nat(9999)), { seed, numRuns: 7 * COLUMN_SEARCH_OPERATIONS_MIN });
+  const draw = (limit: number): number => (draws.pop() as number) % limit;
   const store = new Map<string, Json>();
   return Array.from({ length: COLUMN_SEARCH_OPERATIONS_MIN }, (_, index) => {
     const f = FUNCTIONS[model][draw(FUNCTIONS[model].length)] as string;
@@ -56,7 +56,7 @@ const omitEffort = ({ outcome, anomalies, keys, statistics, promises }: Verdict)
 test.each(MODELS)('a file of %s gets the verdict of the full search, whatever its reads answer', async (model) => {
   const outcomes = new Set<string>();
   for (let seed = 1; seed <= 8; seed++) {
-    const operations = generateHistory(model, seed);
+    const operations = await generateHistory(model, seed);
     const reads = operations.filter(({ result }) => result !== null);
     // Every other history has two reads with their answers exchanged.
     const [first, second] = reads.slice(10 * seed) as [MutableOperation, MutableOperation];
@@ -70,8 +70,8 @@ test.each(MODELS)('a file of %s gets the verdict of the full search, whatever it
   expect(outcomes).toEqual(new Set(['pass', 'violation']));
 });
 
-test.each(MODELS)('the search of the columns finds an order for each key of an easy history of %s', (model) => {
-  const history = OperationColumns.of(generateHistory(model, 1));
+test.each(MODELS)('the search of the columns finds an order for each key of an easy history of %s', async (model) => {
+  const history = OperationColumns.of(await generateHistory(model, 1));
   const search = new ColumnSearch(history, null);
   expect(history.byKey.map((positions) => search.findOrder(positions))).not.toContain(null);
 });
@@ -90,7 +90,7 @@ test('an order from the columns counts only if the model accepts it', async () =
 });
 
 test('a file of registers is judged and described without an object for each operation', async () => {
-  const operations = generateHistory('cas-register', 1);
+  const operations = await generateHistory('cas-register', 1);
   (operations.findLast(({ f }) => f === 'read') as MutableOperation).result = 9;
   const history = await readColumns(formatLines(operations));
   const checked = await checkHistory('file', history, {});
@@ -106,9 +106,9 @@ test('a vacuous file is described by all its operations', async () => {
   expect(verdict).toMatchObject({ outcome: 'vacuous', reasons: [expect.stringMatching(/\b3\b/)] });
 });
 
-test('overlapping pairs are those that a comparison of all pairs finds', () => {
+test('overlapping pairs are those that a comparison of all pairs finds', async () => {
   const call = fc.record({ key: fc.constantFrom('a', 'b'), invokedAt: fc.nat(20), length: fc.nat(8) });
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(call, { maxLength: 100, size: 'max' }), (calls) => {
       const operations = calls.map(({ length, ...rest }) =>
         operation({ ...rest, completedAt: rest.invokedAt + length }),

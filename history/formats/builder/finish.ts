@@ -24,7 +24,7 @@ export function finishHistory(builder: HistoryBuilder, parseSummary: ParseSummar
   const { audit } = builder;
   const clients = numberClients(builder);
   const valueNotes = builder.calls.finish(parseSummary);
-  const inFileOrder = builder.history.refreshed();
+  const inFileOrder = builder.history.refresh();
   const hasJepsensTime = isEventDialect({ records }) && syntax !== 'table' && (fields.time?.[0] ?? 'time') === 'time';
   const isFromOrdealOrEtcd = /^(?:own|etcd) /.test(records);
   const inNanoseconds = builder.timeless || hasJepsensTime || isFromOrdealOrEtcd;
@@ -80,7 +80,7 @@ function numberClients({ history, unnumbered }: HistoryBuilder): { [process: str
   const names: { [process: string]: string } = {};
   if (unnumbered.size === 0) return names;
   let last = history
-    .refreshed()
+    .refresh()
     .process.subarray(0, history.length)
     .reduce((most, process) => Math.max(most, process), -1);
   for (const [name, positions] of unnumbered) {
