@@ -30,6 +30,8 @@ export interface CheckedFile {
   readonly notes: readonly string[];
   /** An error message that includes the file name; null if the file is readable and well-formed for its model. */
   readonly error: string | null;
+  /** If the model refused the history: `error` without the file name. */
+  readonly refusal?: { readonly problem: string };
   /** For a refused file: the source of a `map` with the file's own fields, to start from. */
   readonly starterMap?: string;
   /** Null if the file could not be judged. */

@@ -16,7 +16,7 @@ import { FORMATS } from '../formats/registry.ts';
 /** These formats share a syntax, so a file's content may not distinguish them. */
 const EDN_FORMATS = /^(?:jepsen-edn|knossos-edn|porcupine-kv)$/;
 
-/** The servers behind Porcupine's files return "" for a key that was never written, and never say that it is missing. */
+/** The servers behind Porcupine's files return "" for a key that was never written, and nothing else. */
 const fitsPorcupineKv = ({ functions, answers, reading }: RawHistory): boolean =>
   functions.values().every((f) => f === 'get' || f === 'put' || f === 'append') &&
   !(['nil', 'missing key', 'not-found word'] as const).some((kind) => answers?.has(kind)) &&

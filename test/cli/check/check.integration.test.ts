@@ -67,7 +67,7 @@ it('exits with the code of the worst file: violation, then broken, unknown, vacu
   ]);
   expect(outcomes(one)).toEqual({ code: 1, files: ['pass', 'broken', 'violation', 'unknown', 'vacuous'] });
   expect(outcomes(four)).toEqual({ code: 4, files: ['pass', 'unknown', 'broken', 'vacuous'] });
-  expect(four.err).toMatch(/^skipped .*README\.md: .*\nordeal: 1 file was skipped: [^\n]*\n$/);
+  expect(four.err).toMatch(/^ordeal: 1 file was skipped: [^\n]*\n$/);
   expect(outcomes(two)).toEqual({ code: 2, files: ['vacuous', 'unknown', 'pass'] });
   expect(outcomes(three)).toEqual({ code: 3, files: ['vacuous', 'pass'] });
   expect(outcomes(zero)).toEqual({ code: 0, files: ['pass'] });
