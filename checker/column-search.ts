@@ -177,12 +177,13 @@ export class ColumnSearch {
     const access = this.#accesses[history.f[position] as number];
     const outcome = history.outcome[position];
     if (outcome === INFO && access === 'read') return false;
-    if (outcome === FAIL && !isObservedMismatch(history.at(position))) return false;
+    const error = outcome === INFO ? null : history.errorAt(position);
+    if (outcome === FAIL && !isObservedMismatch({ f: access ?? '', outcome: 'fail', error })) return false;
     let kind = access === 'read' ? READ : access === 'append' ? APPEND : WRITE;
     let expected = history.resultAt(position);
     let written = access === 'delete' ? this.#initial : history.valueAt(position);
     if (access === 'cas' && Array.isArray(written)) {
-      const isAbsent = history.errorAt(position) === KEY_ABSENT_ERROR;
+      const isAbsent = error === KEY_ABSENT_ERROR;
       kind = isAbsent ? READ : outcome === FAIL || expected === false ? MISMATCH : CAS;
       expected = isAbsent ? null : written[0];
       written = written[1] as Json;
