@@ -111,6 +111,9 @@ export function openBundle(file: string): ResultsDatabase {
   return withBundle(file, ({ directory }) => openResultsDatabase(directory, 'read'));
 }
 
+/** A command verifies a bundle before it creates a results folder for it, and then imports the same bytes. */
+let lastVerifiedDigest: string | undefined;
+
 /** Unpacks a bundle into a temporary database, verifies it, and runs `work` on its trial. */
 function withBundle<T>(source: BundleSource, work: (bundled: ResultsDatabase, trial: TrialRow) => T): T {
   const file = typeof source === 'string' ? source : source.name;
@@ -126,11 +129,13 @@ function withBundle<T>(source: BundleSource, work: (bundled: ResultsDatabase, tr
       `${file} is not an Ordeal bundle: \`ordeal export TRIAL --bundle FILE\` makes one`,
     );
   const packed = bytes.subarray(HEADER_BYTES);
-  if (digestOf(packed) !== bytes.subarray(MAGIC.length, HEADER_BYTES - 1).toString('latin1'))
+  const digest = digestOf(packed);
+  if (digest !== bytes.subarray(MAGIC.length, HEADER_BYTES - 1).toString('latin1'))
     throw new StoreError('not-a-store', `${file} is damaged or truncated: its checksum does not match; copy it again`);
   return withTemporaryFolder((directory) => {
     unpackDatabase(packed, join(directory, DATABASE_FILE), file);
-    verifyBundledDatabase(join(directory, DATABASE_FILE), file);
+    if (digest !== lastVerifiedDigest) verifyBundledDatabase(join(directory, DATABASE_FILE), file);
+    lastVerifiedDigest = digest;
     using bundled = openResultsDatabase(directory, 'write');
     return work(bundled, bundled.getTrial('latest'));
   });

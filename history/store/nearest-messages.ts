@@ -26,23 +26,20 @@ export function readNearestMessageRows(
   timesNs: readonly number[],
   max: number,
 ): NearestRows {
-  const total = db.prepare('SELECT count(*) FROM messages WHERE trial = ?').pluck().get(trial) as number;
-  const positions = new Float64Array(total);
-  const distances = new Float64Array(total);
+  const readColumn = (name: string): Float64Array =>
+    new Float64Array(
+      db.prepare<[number], number>(`SELECT ${name} FROM messages WHERE trial = ? ORDER BY position`).pluck().all(trial),
+    );
+  const positions = readColumn('position');
   const sortedTimes = Float64Array.from(timesNs).sort();
-  let index = 0;
-  const selectSendTimes = db.prepare('SELECT position, sent_at FROM messages WHERE trial = ? ORDER BY position').raw();
-  for (const [position, at] of selectSendTimes.iterate(trial) as IterableIterator<[number, number]>) {
-    positions[index] = position;
-    distances[index++] = distanceToNearest(sortedTimes, at);
-  }
+  const distances = readColumn('sent_at').subarray(0, positions.length).map((at) => distanceToNearest(sortedTimes, at));
   const selectRange = db.prepare<number[], SqliteRow>(
     `SELECT ${RECORD_COLUMNS.messages} FROM messages WHERE trial = ? AND position BETWEEN ? AND ? ORDER BY position`,
   );
   const rows: SqliteRow[] = [];
   for (const { from, to } of selectNearestRanges(positions, distances, max))
     for (const row of selectRange.iterate(trial, from, to)) rows.push(row);
-  return { rows, total };
+  return { rows, total: positions.length };
 }
 
 function distanceToNearest(sortedTimes: Float64Array, at: number): number {

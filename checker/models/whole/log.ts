@@ -8,10 +8,11 @@ import { mentionProcess } from '../../../history/notation.ts';
 import { isAfter, type Json, type Operation } from '../../../history/operation.ts';
 import { COMMIT, LIST_COMMITTED, LOG } from '../../../history/operation-names.ts';
 import { findQuiescenceTime } from '../../absence.ts';
-import { classifyAs, formatBriefly, toMapKey } from '../../explain/detection.ts';
+import { classifyAs, formatBriefly } from '../../explain/detection.ts';
 import type { LOG_KINDS } from '../../explain/kinds/logs.ts';
 import type { JudgeOptions } from '../../judge-options.ts';
 import { wasMalformed } from '../../malformed.ts';
+import { Interner } from '../../porcupine-ts/src/value.ts';
 import { createOperationError, shortJson } from '../history-model.ts';
 import { ANSWER, ARGUMENT, ARGUMENT_AND_ANSWER } from '../judged-parts.ts';
 import { TOTAL_ORDER_TRAITS } from '../traits.ts';
@@ -102,10 +103,13 @@ function checkLog(
 
 /** The known entries in the order of their offsets, or the first contradiction between two operations. */
 function reconstructLog(appends: readonly Operation[], polls: readonly Operation[]): Entry[] | Finding {
-  const sent = new Map<Json, { readonly append: Operation; entry?: Entry }>();
+  const messages = new Interner();
+  /** By the number of the message. */
+  const sent: { readonly append: Operation; entry: Entry | undefined }[] = [];
   for (const append of appends) {
-    const earlier = sent.get(toMapKey(append.value))?.append;
-    if (earlier === undefined || earlier.outcome === 'fail') sent.set(toMapKey(append.value), { append });
+    const id = messages.idOf(append.value);
+    const earlier = sent[id]?.append;
+    if (earlier === undefined || earlier.outcome === 'fail') sent[id] = { append, entry: undefined };
     else if (append.outcome !== 'fail')
       throw createOperationError(
         append,
@@ -115,7 +119,7 @@ function reconstructLog(appends: readonly Operation[], polls: readonly Operation
   }
   const entries = new Map<number, Entry>();
   const recordEntry = (shownBy: Operation, offset: number, message: Json): Finding | null => {
-    const source = sent.get(toMapKey(message));
+    const source = sent[messages.idOf(message)];
     if (source === undefined || source.append.outcome === 'fail' || isAfter(source.append, shownBy))
       return reportNeverAppended(shownBy, message, source?.append);
     if (source.entry === undefined) {
@@ -160,12 +164,13 @@ function findNonContiguousPoll(
   log: readonly Entry[],
   isHistoryComplete: boolean,
 ): Finding | null {
-  const ranks = new Map(log.map(({ offset }, rank) => [offset, rank]));
+  const ranks = new Interner();
+  for (const { offset } of log) ranks.idOf(offset);
   for (const poll of polls) {
     let from = startOf(poll);
     let skipped: Entry | undefined;
     for (const [offset] of messagesOf(poll)) {
-      const rank = ranks.get(offset) as number;
+      const rank = ranks.idOf(offset);
       if (offset < from)
         return buildFinding(
           'reordered-message',

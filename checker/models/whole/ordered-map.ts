@@ -15,10 +15,10 @@ import {
   rangeOf,
 } from '../../../history/declarations/keys-and-values.ts';
 import { groupByKey } from '../../../history/lists.ts';
-import { isAfter, type Operation } from '../../../history/operation.ts';
+import { isAfter, type Json, type Operation } from '../../../history/operation.ts';
 import { type OperationRoles, REGISTER } from '../../../history/operation-names.ts';
 import { judgeEachKey } from '../../each-key.ts';
-import { classifyAs, withPremises } from '../../explain/detection.ts';
+import { classifyAs, toMapKey, withPremises } from '../../explain/detection.ts';
 import type { JudgeOptions } from '../../judge-options.ts';
 import type { Anomaly, Verdict } from '../../verdict.ts';
 import { createOperationError, createUnknownFunctionError } from '../history-model.ts';
@@ -172,9 +172,16 @@ function proveAbsence(scan: Operation, listed: string, changes: readonly Operati
   };
 }
 
-/** The history in the terms of the model `kv`. */
+/**
+ * The history in the terms of the model `kv`. A write that timed out and that nobody read need not have happened, and
+ * would double the states of the search for good.
+ */
 function toTransactions(operations: readonly Operation[], keys: KnownKeys): Operation[] {
+  const valuesRead = new Set<Json>([null]);
+  for (const operation of operations)
+    for (const [, value] of listEntries(operation) ?? [[operation.key, operation.result]]) valuesRead.add(toMapKey(value));
   return operations.flatMap((operation) => {
+    if (operation.f === 'write' && operation.outcome === 'info' && !valuesRead.has(toMapKey(operation.value))) return [];
     if (operation.f !== 'scan') return operation;
     const steps = keys.listAnswered(operation).map(([key, value]) => ['get', key, value]);
     return steps.length === 0 ? [] : { ...operation, f: 'txn', key: null, value: steps, result: steps };

@@ -10,7 +10,7 @@ export function survivesStringify(value: Json): boolean {
   if (typeof value === 'number')
     return value === 0 ? !Object.is(value, -0) : Number.isSafeInteger(value) || value % 1 !== 0;
   if (typeof value !== 'object' || value === null) return true;
-  return Object.values(value).every(survivesStringify);
+  return (Array.isArray(value) ? value : Object.values(value)).every(survivesStringify);
 }
 
 /** Like JSON.stringify, but writes large integers with an exponent and keeps the sign of -0. */

@@ -144,10 +144,12 @@ export class WeakLevelChecker {
       if (event < 0) {
         if (strength === STRONG && outcome[~event] === OK)
           for (const key of targetsOf(keysWritten, ~event))
-            latestWriters[key] = [
-              ...latestWriters[key]!.filter(({ end }) => end > begin[~event]!),
-              { writer: ~event, end: now },
-            ];
+          {
+            // They are in the order of their ends.
+            const writers = latestWriters[key]!;
+            while (writers.length > 0 && writers[0]!.end <= begin[~event]!) writers.shift();
+            writers.push({ writer: ~event, end: now });
+          }
         continue;
       }
       begin[event] = now;

@@ -10,7 +10,7 @@ import type { CheckOperation } from '../operation.ts';
 import { createGeneralSearch } from '../search/general.ts';
 import type { Search } from '../search/search.ts';
 import type { Timeline } from '../timeline.ts';
-import { toCanonicalJson } from '../value.ts';
+import { Interner, toCanonicalJson } from '../value.ts';
 import { withFirstFailure } from './first-failure.ts';
 import { type Access, NeededValuesCheck, type Version } from './needed-values.ts';
 
@@ -28,7 +28,11 @@ export const createSnapshotSearch = <S>(
     const accesses = listAccesses(part.operations, initial);
     const merged = { ...part, operations: mergeUnreadValues(part.operations, accesses) };
     const lookahead = new NeededValuesCheck(part, accesses, valueIn);
-    return { search: createGeneralSearch(model, merged, {}, lookahead), reachedEvent: () => lookahead.reachedEvent };
+    // The model's own key formats and sorts all entries, which takes most of the time if there are many.
+    const keys = [...new Set(accesses.flatMap(({ written }) => written?.key ?? []))];
+    const values = new Interner();
+    const key = (state: S): string => keys.map((name) => values.idOf(valueIn(state, name))).join();
+    return { search: createGeneralSearch({ ...model, key }, merged, {}, lookahead), reachedEvent: () => lookahead.reachedEvent };
   });
 };
 
