@@ -97,7 +97,7 @@ async function upload(url: string, { file, model, initial }: Task): Promise<stri
     const { job, outcome, endedAt } = (await response.json()) as { job: number; outcome?: string; endedAt?: string };
     if (endedAt) return outcome ?? 'refused';
     await setTimeout(POLL_MS);
-    response = await fetch(new URL(`/api/v1/jobs/${job}`, url));
+    response = await fetch(new URL(`/api/v1/queue/${job}`, url));
   }
   return 'refused';
 }

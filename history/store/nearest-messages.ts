@@ -32,7 +32,9 @@ export function readNearestMessageRows(
     );
   const positions = readColumn('position');
   const sortedTimes = Float64Array.from(timesNs).sort();
-  const distances = readColumn('sent_at').subarray(0, positions.length).map((at) => distanceToNearest(sortedTimes, at));
+  const distances = readColumn('sent_at')
+    .subarray(0, positions.length)
+    .map((at) => distanceToNearest(sortedTimes, at));
   const selectRange = db.prepare<number[], SqliteRow>(
     `SELECT ${RECORD_COLUMNS.messages} FROM messages WHERE trial = ? AND position BETWEEN ? AND ? ORDER BY position`,
   );

@@ -179,9 +179,11 @@ function proveAbsence(scan: Operation, listed: string, changes: readonly Operati
 function toTransactions(operations: readonly Operation[], keys: KnownKeys): Operation[] {
   const valuesRead = new Set<Json>([null]);
   for (const operation of operations)
-    for (const [, value] of listEntries(operation) ?? [[operation.key, operation.result]]) valuesRead.add(toMapKey(value));
+    for (const [, value] of listEntries(operation) ?? [[operation.key, operation.result]])
+      valuesRead.add(toMapKey(value));
   return operations.flatMap((operation) => {
-    if (operation.f === 'write' && operation.outcome === 'info' && !valuesRead.has(toMapKey(operation.value))) return [];
+    if (operation.f === 'write' && operation.outcome === 'info' && !valuesRead.has(toMapKey(operation.value)))
+      return [];
     if (operation.f !== 'scan') return operation;
     const steps = keys.listAnswered(operation).map(([key, value]) => ['get', key, value]);
     return steps.length === 0 ? [] : { ...operation, f: 'txn', key: null, value: steps, result: steps };

@@ -143,8 +143,7 @@ export class WeakLevelChecker {
       // Event t is the invocation of transaction t, and ~t is its completion.
       if (event < 0) {
         if (strength === STRONG && outcome[~event] === OK)
-          for (const key of targetsOf(keysWritten, ~event))
-          {
+          for (const key of targetsOf(keysWritten, ~event)) {
             // They are in the order of their ends.
             const writers = latestWriters[key]!;
             while (writers.length > 0 && writers[0]!.end <= begin[~event]!) writers.shift();

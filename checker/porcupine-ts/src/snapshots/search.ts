@@ -32,7 +32,10 @@ export const createSnapshotSearch = <S>(
     const keys = [...new Set(accesses.flatMap(({ written }) => written?.key ?? []))];
     const values = new Interner();
     const key = (state: S): string => keys.map((name) => values.idOf(valueIn(state, name))).join();
-    return { search: createGeneralSearch({ ...model, key }, merged, {}, lookahead), reachedEvent: () => lookahead.reachedEvent };
+    return {
+      search: createGeneralSearch({ ...model, key }, merged, {}, lookahead),
+      reachedEvent: () => lookahead.reachedEvent,
+    };
   });
 };
 
