@@ -3,8 +3,8 @@
  * search), and makes these guesses:
  *
  * - An operation that leaves the state unchanged, and does not answer as changes do, is a read: linearize it at once.
- * - An operation that changed the previous state changes this one too. Its step may copy a large state, so it waits
- *   until its prefix is extended.
+ * - An operation changes the state if it changed the previous one, or has the name and the answer of earlier changes.
+ *   Its step may copy a large state, so it waits until its prefix is extended.
  * - An operation took effect near the middle of its interval.
  * - A prefix is more likely to be right if a read has just confirmed its state.
  * - Two sets of operations with the same hash are the same.
@@ -14,6 +14,7 @@
  */
 
 import type { Model } from '../../model.ts';
+import { kindOf } from '../../model-checks/try-step.ts';
 import type { Timeline } from '../../timeline.ts';
 import { findCallPositions } from '../decide.ts';
 import { type Attempt, type AttemptStatus, listTrail, type Trail } from './attempt.ts';
@@ -74,6 +75,7 @@ export class GreedySearch<S, I, O> implements Attempt {
   private readonly calls: Int32Array;
   /** The first answers of operations that changed a state. These include a write's usual one, such as null or "OK". */
   private readonly changeAnswers = new Set<O | undefined>();
+  private readonly changeKinds = new Set<unknown>();
   /** The prefixes to extend, by score: the length less the doubt. */
   private readonly waiting: (Prefix<S> | null)[];
   private bestScore = 0;
@@ -172,7 +174,7 @@ export class GreedySearch<S, I, O> implements Attempt {
    * @param open receives the operations that stay open
    */
   private extend(prefix: Prefix<S>, state: S, open: number[], interrupted: () => boolean): AttemptStatus {
-    const { model, changeAnswers } = this;
+    const { model, changeAnswers, changeKinds } = this;
     const { events, operations } = this.timeline;
     const candidates: Candidate<S>[] = [];
     let { position, length, doubt } = prefix;
@@ -187,12 +189,15 @@ export class GreedySearch<S, I, O> implements Attempt {
       // An interruption ends the key's turn, and the next turn starts a new search.
       if (open.length > OPEN_MAX || interrupted()) return 'given up';
       const operation = operations[index]!;
-      const isDeferred = operation.return !== null && prefix.rivals.includes(index);
+      const kind = kindOf(operation.input);
+      const isLikeChange = kind !== undefined && changeKinds.has(kind) && changeAnswers.has(operation.output);
+      const isDeferred = operation.return !== null && (isLikeChange || prefix.rivals.includes(index));
       const next = isDeferred ? undefined : model.step(state, operation.input, operation.output);
       if (isDeferred) candidates.push({ index, state, isDeferred, moment: this.guessMoment(index) });
       if (next !== undefined) {
         const isSame = Object.is(next, state) || (this.copyChecksLeft > 0 && this.isCopy(next, state));
         if (!isSame && changeAnswers.size < CHANGE_ANSWERS_MAX) changeAnswers.add(operation.output);
+        if (!isSame) changeKinds.add(kind);
         if (isSame && operation.return !== null && !changeAnswers.has(operation.output)) {
           earlier = { index, earlier };
           length++;
