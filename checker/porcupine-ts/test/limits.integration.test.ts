@@ -220,15 +220,15 @@ describe('limits', () => {
     }
   });
 
-  it('apply to the textbook search, whose cache grows with the length of the history', () => {
+  it('apply to the textbook search, whose cache takes the same room for each step of a long history', () => {
     const [short, long] = [8, 8000].map((count) => concurrently(1, ...new Array<string>(count).fill('a')));
     const sequential = long!.map((operation, id) => ({ ...operation, id, call: 2 * id, return: 2 * id + 1 }));
-    const memoryBytes = 2 ** 20;
+    const memoryBytes = 2 ** 17;
     expect(textbookSearch(slow, short!, { memoryBytes }).outcome).toBe('pass');
     const { outcome, steps } = textbookSearch(slow, sequential, { memoryBytes });
     expect(outcome).toBe('unknown');
     expect(steps).toBeLessThan(2000);
-    expect(textbookSearch(slow, sequential, {}).outcome).toBe('pass');
+    expect(textbookSearch(slow, sequential, { memoryBytes: 2 ** 21 }).outcome).toBe('pass');
   });
 
   it('apply to enumeration', () => {

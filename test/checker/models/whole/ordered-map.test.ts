@@ -156,3 +156,27 @@ it.each([
   });
   expect(judgeOrError(history, { model: 'ordered-map' })).toMatchObject({ outcome });
 });
+
+it('searches for snapshots without the writes that timed out and were never read', () => {
+  const keys = Array.from({ length: 30 }, (_, at) => `k${10 + at}`);
+  const calls = [
+    ...keys.map((key) => ({ f: 'write', key, value: -1, result: null, outcome: 'info' as const })),
+    ...keys.map((key) => ({ f: 'write', key, value: 1, result: null, outcome: 'ok' as const })),
+    { f: 'scan', key: 'k', value: null, result: keys.map((key) => [key, 1]), outcome: 'ok' as const },
+  ];
+  const history = calls.map(
+    (call, index): Operation => ({
+      ...call,
+      index,
+      process: index,
+      invokedAt: 2 * index,
+      completedAt: 2 * index + 1,
+      error: null,
+      node: null,
+    }),
+  );
+  expect(judgeOrError(history, { model: 'ordered-map-snapshot' })).toMatchObject({
+    outcome: 'pass',
+    statistics: { concurrencyMax: 1 },
+  });
+});
