@@ -13,7 +13,7 @@ const MAY_IMPORT: readonly (readonly [layer: string, may: readonly string[]])[] 
   ['history', ['runtime']],
   ['checker/porcupine-ts', []],
   ['checker/isolation', []],
-  ['checker', ['history', 'runtime/shell-quoting.ts', 'checker/porcupine-ts', 'checker/isolation']],
+  ['checker', ['history', 'runtime/heap.ts', 'runtime/shell-quoting.ts', 'checker/porcupine-ts', 'checker/isolation']],
   ['cluster/raft', ['history']],
   ['cluster/kv', ['cluster/raft', 'history']],
   ['cluster/bugs', ['cluster/raft', 'cluster/replica', 'cluster/kv', 'runtime/edit-distance.ts']],
