@@ -3,7 +3,6 @@
  * database or to delete rows, so the service sets some aside in a file, which is emptied for the duration of such work.
  */
 
-import { randomBytes } from 'node:crypto';
 import { appendFileSync, statfsSync, statSync, truncateSync } from 'node:fs';
 import { join } from 'node:path';
 
@@ -59,7 +58,12 @@ export function fillReserve(directory: string): void {
   try {
     appendFileSync(file, '');
     // A file system may compress zeros to nothing.
-    appendFileSync(file, randomBytes(measureBorrowedBytes(directory, measureDisk(directory).reserveBytes)));
+    appendFileSync(
+      file,
+      process
+        .getBuiltinModule('node:crypto')
+        .randomBytes(measureBorrowedBytes(directory, measureDisk(directory).reserveBytes)),
+    );
   } catch {
     // A later call adds the rest.
   }
