@@ -228,7 +228,8 @@ test("a result that fits no candidate model is reported with each model's expect
   const history = [add, operation(1, 'read', { result: [1] }), operation(2, 'read', { result: 3 })];
   expect((await judge(history)).reasons).toEqual([
     'no model can judge this history: by the model set, operation 2 (read) answered 3; expected a list of all elements; ' +
-      'by the model counter, operation 1 (read) answered [1]; expected a number',
+      'by the model counter, operation 1 (read) answered [1]; expected a number; ' +
+      'to judge the other answers, name one with --model',
   ]);
   expect(judgeOrError(history)).toMatchObject({ operation: 2 });
   const counted = [add, operation(1, 'read', { result: 1 }), operation(2, 'read', { result: '1' })];
