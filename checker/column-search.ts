@@ -1,18 +1,12 @@
 /**
- * Looks for a linearization of one key of a register or key-value store, in the columns of its history. This is Wing
+ * Looks for a linearization of one key of a register or key-value store, with its state in typed arrays. This is Wing
  * and Gong's search with little bookkeeping and a budget. It never rejects a key, and nothing relies on it: the model
  * replays the order that it proposes, and a key without one goes to the complete searches of porcupine-ts.
  */
 
-import {
-  FAIL,
-  INFO,
-  type OperationColumns,
-  REGISTER_ACCESSES,
-  type RegisterAccess,
-  sortPositions,
-} from '../history/columns.ts';
-import { type Json, KEY_ABSENT_ERROR } from '../history/operation.ts';
+import { type OperationColumns, sortPositions } from '../history/columns.ts';
+import { type Json, KEY_ABSENT_ERROR, type Operation } from '../history/operation.ts';
+import { isRead } from '../history/operation-names.ts';
 import { sameJson } from '../history/same-json.ts';
 import { isObservedMismatch } from './models/mismatch.ts';
 import { hasSubstringAt } from './porcupine-ts/src/value.ts';
@@ -46,11 +40,9 @@ export class ColumnSearch {
   steps = 0;
   /** The most operations of one key that were open at once. */
   concurrencyMax = 0;
-  readonly #history: OperationColumns;
   readonly #initial: Json;
-  readonly #accesses: readonly (RegisterAccess | undefined)[];
   /** The operations of the current key, by row, in the order of their invocations. */
-  readonly #positions: Int32Array;
+  readonly #indexes: number[] = [0, 0];
   readonly #kinds: Uint8Array;
   readonly #starts: Float64Array;
   readonly #ends: Float64Array;
@@ -66,13 +58,11 @@ export class ColumnSearch {
   /** Hashes of configurations that led nowhere. A collision only loses an order. */
   readonly #deadEnds = new Int32Array(DEAD_ENDS_MASK + 1);
   #looks = 0;
+  #searches = 0;
 
   constructor(history: OperationColumns, initial: Json) {
-    this.#history = history;
     this.#initial = initial;
-    this.#accesses = history.functions.names.map((name) => REGISTER_ACCESSES.get(name));
     const rows = FIRST_ROW + history.byKey.reduce((most, { length }) => Math.max(most, length), 0);
-    this.#positions = new Int32Array(rows);
     this.#kinds = new Uint8Array(rows);
     this.#starts = new Float64Array(rows);
     this.#ends = new Float64Array(rows);
@@ -82,20 +72,20 @@ export class ColumnSearch {
     this.#stateHashes = new Int32Array(rows);
   }
 
-  /** Takes a key's positions, and returns the indexes of the operations that took effect, in order. */
-  findOrder(positions: Int32Array): number[] | null {
-    this.#load(positions);
+  /** Takes a key's operations in the order of their invocations. Returns the indexes of those that took effect, in order. */
+  findOrder(operations: readonly Operation[]): number[] | null {
+    this.#load(operations);
     const order = this.#order;
     const next = this.#next;
     const previous = this.#previous;
     let state = this.#initial;
     let stateHash = 0;
-    let setHash = mix(~(positions[0] as number));
+    let setHash = mix(~++this.#searches);
     let depth = 0;
     let deepest = 0;
     let undone = NONE;
     let looksMax = this.#looks + LOOKS_WITHOUT_PROGRESS_MAX;
-    const budget = looksMax + LOOKS_PER_OPERATION_MAX * positions.length;
+    const budget = looksMax + LOOKS_PER_OPERATION_MAX * operations.length;
     while (next[RETURNING] !== RETURNING) {
       if (this.#looks > looksMax) return null;
       this.steps++;
@@ -131,25 +121,23 @@ export class ColumnSearch {
       looksMax = Math.min(budget, this.#looks + LOOKS_WITHOUT_PROGRESS_MAX);
     }
     const indexes: number[] = [];
-    for (let at = 0; at < depth; at++)
-      indexes.push(this.#history.index[this.#positions[order[at] as number] as number] as number);
+    for (let at = 0; at < depth; at++) indexes.push(this.#indexes[order[at] as number] as number);
     return indexes;
   }
 
-  #load(positions: Int32Array): void {
-    const history = this.#history;
+  #load(operations: readonly Operation[]): void {
     const next = this.#next;
     const previous = this.#previous;
     next[RETURNING] = previous[RETURNING] = RETURNING;
     next[UNRETURNED] = previous[UNRETURNED] = UNRETURNED;
     let row = FIRST_ROW;
-    for (let at = 0; at < positions.length; at++) {
-      const position = positions[at] as number;
-      if (!this.#loadEffect(row, position)) continue;
-      const list = history.outcome[position] === INFO ? UNRETURNED : RETURNING;
-      this.#positions[row] = position;
-      this.#starts[row] = history.invokedAt[position] as number;
-      this.#ends[row] = list === UNRETURNED ? Number.POSITIVE_INFINITY : (history.completedAt[position] as number);
+    for (let at = 0; at < operations.length; at++) {
+      const operation = operations[at] as Operation;
+      if (!this.#loadEffect(row, operation)) continue;
+      const list = operation.outcome === 'info' ? UNRETURNED : RETURNING;
+      this.#indexes[row] = operation.index;
+      this.#starts[row] = operation.invokedAt;
+      this.#ends[row] = list === UNRETURNED ? Number.POSITIVE_INFINITY : (operation.completedAt ?? Number.NaN);
       next[row] = list;
       previous[row] = previous[list] as number;
       next[previous[list] as number] = row;
@@ -172,21 +160,17 @@ export class ColumnSearch {
   }
 
   /** False for an operation that constrains nothing. */
-  #loadEffect(row: number, position: number): boolean {
-    const history = this.#history;
-    const access = this.#accesses[history.f[position] as number];
-    const outcome = history.outcome[position];
-    if (outcome === INFO && access === 'read') return false;
-    const error = outcome === INFO ? null : history.errorAt(position);
-    if (outcome === FAIL && !isObservedMismatch({ f: access ?? '', outcome: 'fail', error })) return false;
-    let kind = access === 'read' ? READ : access === 'append' ? APPEND : WRITE;
-    let expected = history.resultAt(position);
-    let written = access === 'delete' ? this.#initial : history.valueAt(position);
-    if (access === 'cas' && Array.isArray(written)) {
-      const isAbsent = error === KEY_ABSENT_ERROR;
-      kind = isAbsent ? READ : outcome === FAIL || expected === false ? MISMATCH : CAS;
-      expected = isAbsent ? null : written[0];
-      written = written[1] as Json;
+  #loadEffect(row: number, operation: Operation): boolean {
+    const { f, outcome, value } = operation;
+    if (outcome === 'fail' ? !isObservedMismatch(operation) : outcome === 'info' && isRead(f)) return false;
+    let kind = isRead(f) ? READ : f === 'append' ? APPEND : WRITE;
+    let expected = operation.result;
+    let written = f === 'delete' ? this.#initial : value;
+    if (f === 'cas' && Array.isArray(value)) {
+      const isAbsent = outcome !== 'info' && operation.error === KEY_ABSENT_ERROR;
+      kind = isAbsent ? READ : outcome === 'fail' || expected === false ? MISMATCH : CAS;
+      expected = isAbsent ? null : value[0];
+      written = value[1] as Json;
     }
     this.#kinds[row] = kind;
     this.#expected[row] = expected;

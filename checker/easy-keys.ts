@@ -45,8 +45,9 @@ export function dropEasyKeys(history: OperationColumns, initial: Json, certifier
   const search = new ColumnSearch(history, initial);
   const remaining: number[] = [];
   for (const positions of history.byKey) {
-    const order = certifier.isInterrupted() ? null : search.findOrder(positions);
-    if (order !== null && certifier.isLinearization(history.select(positions), order)) continue;
+    const operations = history.select(positions);
+    const order = certifier.isInterrupted() ? null : search.findOrder(operations);
+    if (order !== null && certifier.isLinearization(operations, order)) continue;
     for (const position of positions) remaining.push(position);
   }
   certifier.addEffort(search);

@@ -73,7 +73,7 @@ test.each(MODELS)('a file of %s gets the verdict of the full search, whatever it
 test.each(MODELS)('the search of the columns finds an order for each key of an easy history of %s', async (model) => {
   const history = OperationColumns.of(await generateHistory(model, 1));
   const search = new ColumnSearch(history, null);
-  expect(history.byKey.map((positions) => search.findOrder(positions))).not.toContain(null);
+  expect(history.byKey.map((positions) => search.findOrder(history.select(positions)))).not.toContain(null);
 });
 
 test('an order from the columns counts only if the model accepts it', async () => {
