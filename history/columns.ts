@@ -13,18 +13,20 @@ export const INFO = 2;
 const OUTCOMES: readonly OperationOutcome[] = ['ok', 'fail', 'info'];
 
 /** Numbers the distinct names of a column. */
-class Dictionary<Name> {
+class Dictionary<Name extends string | null> {
   readonly names: Name[] = [];
-  readonly #codes = new Map<Name, number>();
+  /** An object finds a text by its address, while a Map would read the other texts in its bucket. */
+  readonly #codes: { [name: string]: number | undefined } = Object.create(null);
+  #codeOfNull: number | undefined;
 
   codeOf(name: Name): number {
-    // Comparing with the first few is much faster than hashing.
-    const { names } = this;
-    for (let code = 0; names.length <= 4 && code < names.length; code++) if (names[code] === name) return code;
-    const known = this.#codes.get(name);
-    if (known !== undefined) return known;
-    this.#codes.set(name, names.length);
-    return names.push(name) - 1;
+    return (name === null ? this.#codeOfNull : this.#codes[name]) ?? this.#add(name);
+  }
+
+  #add(name: Name): number {
+    if (name === null) this.#codeOfNull = this.names.length;
+    else this.#codes[name] = this.names.length;
+    return this.names.push(name) - 1;
   }
 }
 

@@ -7,9 +7,9 @@ import { readsManyKeys } from '../declarations/key-reads.ts';
 import type { CallReader } from '../formats/builder/call-reader.ts';
 import { compareResults, requireConsistentResult } from '../formats/builder/contradictions.ts';
 import { readOutcome, setOutcome } from '../formats/builder/outcomes.ts';
-import { FIELD } from '../formats/dialect/field-names.ts';
 import type { RecordFields } from '../formats/dialect/fields.ts';
 import { extractResult, hasKeys, isPair, PLAIN_SHAPE } from '../formats/dialect/shapes.ts';
+import * as FIELD from '../formats/dialect/slots.ts';
 import { isStepList } from '../formats/dialect/steps.ts';
 import {
   isBlank,

@@ -1,9 +1,10 @@
 /** Tells a store's reply, whose fields are read one by one, from an object that a client stored. */
 
 import { addColumnsAdvice } from '../formats/dialect/columns.ts';
-import { FIELD, type FileColumn, UNKNOWN_SLOT } from '../formats/dialect/field-names.ts';
+import { type FileColumn, UNKNOWN_SLOT } from '../formats/dialect/field-names.ts';
 import type { RecordFields } from '../formats/dialect/fields.ts';
 import { CALL_WRAPPER_NAME, type ReplyDetector } from '../formats/dialect/nested.ts';
+import * as FIELD from '../formats/dialect/slots.ts';
 import { bareName, standardFunctionName } from '../formats/dialect/vocabulary.ts';
 import { hasRole, putsValue } from '../operation-names.ts';
 

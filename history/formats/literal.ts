@@ -7,8 +7,9 @@ import type { CallReader } from './builder/call-reader.ts';
 import { NO_REASON_NOTE, readOutcome, readSuccessFlag } from './builder/outcomes.ts';
 import { formatColumnsOption } from './dialect/columns.ts';
 import { isEventDialect } from './dialect/dialect.ts';
-import { FIELD } from './dialect/field-names.ts';
+import { slotOfField } from './dialect/field-names.ts';
 import { extractResult, hasKeys, isPair, PLAIN_SHAPE } from './dialect/shapes.ts';
+import * as FIELD from './dialect/slots.ts';
 import { isBlank, isGenericStatus, parseBoolean, parseOutcome, type ReportedOutcome } from './dialect/vocabulary.ts';
 import { formatMark, toMarkWord } from './doubts/marks.ts';
 import { HistoryError, shortJson } from './format.ts';
@@ -109,7 +110,7 @@ class LiteralCalls implements CallReader {
     if (reported === null && isGenericStatus(result) && parseOutcome(result) !== 'ok')
       audit.assume(FAILURE_WORD_NOTE, line);
     if (!plan.hasFlags) return reported;
-    for (const field of FLAG_FIELDS) this.#keep(field, operation, record[FIELD[field]]);
+    for (const field of FLAG_FIELDS) this.#keep(field, operation, record[slotOfField(field)]);
     // Beside a status, a flag such as `ok` is the store's answer.
     if (status !== null) this.#keep('outcome', operation, readSuccessFlag(fields));
     else if (error === null && readSuccessFlag(fields) === false) audit.assume(NO_REASON_NOTE, line);

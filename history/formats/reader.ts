@@ -18,9 +18,10 @@ import { UnreadTimes } from './builder/time/unread-times.ts';
 import { WholeOperationsBuilder } from './builder/whole-operations.ts';
 import { type ColumnsFlag, describeMissingColumn, parseColumns, requireColumnsPresent } from './dialect/columns.ts';
 import { DialectDetector, describeDialect, isEventDialect } from './dialect/dialect.ts';
-import { FIELD, FieldNames } from './dialect/field-names.ts';
+import { FieldNames, slotOfField } from './dialect/field-names.ts';
 import { RecordFields } from './dialect/fields.ts';
 import { classifyRecord, type RecordKind } from './dialect/record-kind.ts';
+import * as FIELD from './dialect/slots.ts';
 import { MarkFinder } from './doubts/mark-finder.ts';
 import { matchesFieldName, NO_WORD } from './doubts/marks.ts';
 import { requireNoMissingField } from './doubts/missing-fields.ts';
@@ -101,7 +102,7 @@ export class HistoryReader implements RecordSink {
     else {
       this.#isEventFile ||= !this.hasRecords && kind !== 'operation';
       this.hasRecords = true;
-      this.#checkerSettings ??= fields.record[FIELD['ordeal/judging']] ?? null;
+      this.#checkerSettings ??= fields.record[slotOfField('ordeal/judging')] ?? null;
       this.#audit.noteColumns(fields);
       this.#buffered.push([layout, values.slice(0, layout.names.length), line]);
       if (this.#detector.observe(layout, fields, kind)) this.#startBuilding();

@@ -7,8 +7,8 @@
 import { NumberList } from '../../formats/builder/number-list.ts';
 import { readSuccessFlag } from '../../formats/builder/outcomes.ts';
 import { addColumnsAdvice } from '../../formats/dialect/columns.ts';
-import { FIELD } from '../../formats/dialect/field-names.ts';
 import type { RecordFields } from '../../formats/dialect/fields.ts';
+import * as FIELD from '../../formats/dialect/slots.ts';
 import { isBlank, parseBoolean } from '../../formats/dialect/vocabulary.ts';
 import { findPositions } from '../../formats/doubts/unread-fields.ts';
 import type { Json, MutableOperation } from '../../operation.ts';

@@ -14,10 +14,10 @@ import { FINAL_READ, type Json, type MutableOperation } from '../../operation.ts
 import { isRead, returnsFoundValue } from '../../operation-names.ts';
 import { addColumnsAdvice } from '../dialect/columns.ts';
 import { type Dialect, isEventDialect } from '../dialect/dialect.ts';
-import { FIELD } from '../dialect/field-names.ts';
 import type { RecordFields } from '../dialect/fields.ts';
 import type { RecordKind } from '../dialect/record-kind.ts';
 import { describeShape, extractArgument, extractResult, hasKeys } from '../dialect/shapes.ts';
+import * as FIELD from '../dialect/slots.ts';
 import { bareName, isBlank, isNo, isYes } from '../dialect/vocabulary.ts';
 import { Echoes } from '../echoes.ts';
 import { HistoryError, READ_LIMITS, shortJson } from '../format.ts';

@@ -7,27 +7,28 @@ import type { OperationColumns } from '../../columns.ts';
 import type { Json, MutableOperation, OperationOutcome } from '../../operation.ts';
 import { dependsOnState, isRead } from '../../operation-names.ts';
 import { sameJson } from '../../same-json.ts';
-import { FIELD } from '../dialect/field-names.ts';
+import { slotOfField } from '../dialect/field-names.ts';
 import { isPair } from '../dialect/shapes.ts';
+import * as FIELD from '../dialect/slots.ts';
 import { EXPECTED_EVENT } from '../format.ts';
 import type { ClientId, OrderedHistory } from './builder.ts';
 import { requireConsistentResult } from './contradictions.ts';
 import { EventsBuilder } from './events.ts';
 import { errorText } from './outcomes.ts';
 
-const KEY = FIELD['ordeal/key'];
-const VALUE = FIELD['ordeal/value'];
-const RESULT = FIELD['ordeal/result'];
-const OUTCOME = FIELD['ordeal/outcome'];
-const INDEX = FIELD['ordeal/index'];
-const PROCESS = FIELD['ordeal/process'];
-const ERROR = FIELD['ordeal/error'];
+const KEY = slotOfField('ordeal/key');
+const VALUE = slotOfField('ordeal/value');
+const RESULT = slotOfField('ordeal/result');
+const OUTCOME = slotOfField('ordeal/outcome');
+const INDEX = slotOfField('ordeal/index');
+const PROCESS = slotOfField('ordeal/process');
+const ERROR = slotOfField('ordeal/error');
 
 export class ExportedEventsBuilder extends EventsBuilder {
   protected override invoke(clientId: ClientId, f: string, _invokedValue: Json, invokedAt: number): MutableOperation {
     const { record } = this.fields;
     const key = (record[KEY] ?? null) as string | null;
-    const name = record[FIELD['ordeal/f']];
+    const name = record[slotOfField('ordeal/f')];
     const operation = this.addOperation(
       clientId,
       typeof name === 'string' ? this.resolveFunction(name) : f,

@@ -4,9 +4,10 @@ import type { Json } from '../../operation.ts';
 import { canonicalJson } from '../syntax/map-keys.ts';
 
 export class KeyNames {
-  /** Primitive keys are looked up directly; lists and maps by their canonical JSON. */
-  readonly #primitiveNames = new Map<Json, string>();
-  readonly #compositeNames = new Map<string, string>();
+  /** An object finds a text by its address, while a Map would read the other texts in its bucket. */
+  readonly #textNames: { [key: string]: string | undefined } = Object.create(null);
+  /** Numbers are looked up directly, and other keys by their canonical JSON. */
+  readonly #otherNames = new Map<number | string, string>();
   readonly #taken = new Set<string>();
   readonly #onLookalike: () => void;
 
@@ -16,15 +17,21 @@ export class KeyNames {
   }
 
   nameOf(key: Json): string {
-    const isPrimitive = typeof key !== 'object' || key === null;
-    const known = isPrimitive ? this.#primitiveNames.get(key) : this.#compositeNames.get(canonicalJson(key));
-    if (known !== undefined) return known;
-    let name = typeof key === 'string' ? key : canonicalJson(key);
+    if (typeof key === 'string') {
+      const known = this.#textNames[key];
+      if (known !== undefined) return known;
+      this.#textNames[key] = this.#takeName(key);
+      return this.#textNames[key];
+    }
+    const id = typeof key === 'number' ? key : canonicalJson(key);
+    return this.#otherNames.get(id) ?? this.#otherNames.getOrInsert(id, this.#takeName(canonicalJson(key)));
+  }
+
+  #takeName(wanted: string): string {
+    let name = wanted;
     if (this.#taken.has(name)) this.#onLookalike();
     while (this.#taken.has(name)) name = JSON.stringify(name);
     this.#taken.add(name);
-    if (isPrimitive) this.#primitiveNames.set(key, name);
-    else this.#compositeNames.set(canonicalJson(key), name);
     return name;
   }
 }

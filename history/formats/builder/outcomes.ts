@@ -6,8 +6,9 @@
 
 import type { Json, MutableOperation } from '../../operation.ts';
 import { isRead } from '../../operation-names.ts';
-import { FIELD, type FileColumn } from '../dialect/field-names.ts';
+import type { FileColumn } from '../dialect/field-names.ts';
 import type { RecordFields } from '../dialect/fields.ts';
+import * as FIELD from '../dialect/slots.ts';
 import {
   isNoError,
   isUnderstoodError,

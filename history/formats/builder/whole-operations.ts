@@ -7,8 +7,8 @@ import type { OperationColumns } from '../../columns.ts';
 import type { Json, MutableOperation } from '../../operation.ts';
 import { sameJson } from '../../same-json.ts';
 import { isEtcdRequest, parseEtcdOperation } from '../dialect/etcd-reports.ts';
-import { FIELD } from '../dialect/field-names.ts';
 import type { RecordKind } from '../dialect/record-kind.ts';
+import * as FIELD from '../dialect/slots.ts';
 import { isStepList } from '../dialect/steps.ts';
 import {
   EXPECTED_OUTCOME,

@@ -5,7 +5,8 @@
 
 import { type MarkMeaning, MEANINGS, type OutcomeMark, parseMark } from '../doubts/marks.ts';
 import { HistoryError } from '../format.ts';
-import { type Columns, FIELD, FIELDS, guessField, type RecordField } from './field-names.ts';
+import { type Columns, FIELDS, guessField, type RecordField } from './field-names.ts';
+import * as FIELD from './slots.ts';
 
 /** Short field names that --columns accepts. */
 const SHORT_NAMES: ReadonlyMap<string, RecordField> = new Map([

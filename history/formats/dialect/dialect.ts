@@ -8,7 +8,7 @@
 import type { Json } from '../../operation.ts';
 import type { RecordLayout, Syntax } from '../syntax/record.ts';
 import { isEtcdRequest } from './etcd-reports.ts';
-import { FIELD } from './field-names.ts';
+import { slotOfField } from './field-names.ts';
 import type { RecordFields } from './fields.ts';
 import type { RecordKind } from './record-kind.ts';
 import {
@@ -20,6 +20,7 @@ import {
   type ShapeWeigher,
   type ValueShape,
 } from './shapes.ts';
+import * as FIELD from './slots.ts';
 import { bareName } from './vocabulary.ts';
 
 export interface Dialect {
@@ -148,7 +149,7 @@ function classifyRecords(fields: RecordFields, kind: RecordKind, isJson: boolean
       ? 'etcd operations'
       : 'operations';
   }
-  if (record[FIELD['ordeal/key']] !== undefined) return 'own events';
+  if (record[slotOfField('ordeal/key')] !== undefined) return 'own events';
   return kind !== 'invoke' && record[FIELD.process] === undefined ? 'completions' : 'events';
 }
 

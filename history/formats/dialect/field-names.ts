@@ -6,20 +6,19 @@
 
 import type { Json } from '../../operation.ts';
 import { NS_PER_UNIT } from '../builder/time/units.ts';
+import * as FIELD from './slots.ts';
 
-// biome-ignore format: a table
+/** The fields that only Ordeal's exports have. Their slots follow the others. */
+const OWN_FIELDS = ['key', 'value', 'result', 'index', 'process', 'outcome', 'error', 'judging', 'f'] as const;
+export type RecordField = keyof typeof FIELD | `ordeal/${(typeof OWN_FIELDS)[number]}`;
+/** By slot. */
 export const FIELDS = [
-  'process', 'type', 'f', 'key', 'value', 'time', 'invokedAt', 'completedAt', 'duration',
-  'outcome', 'result', 'expected', 'error', 'failed', 'message', 'final', 'node', 'index',
-  'found', 'absent', 'swapped',
-  'ordeal/key', 'ordeal/value', 'ordeal/result', 'ordeal/index', 'ordeal/process', 'ordeal/outcome', 'ordeal/error', 'ordeal/judging',
-  'ordeal/f',
-] as const;
-export type RecordField = (typeof FIELDS)[number];
-/** The slot of each field: its index in an `EventRecord`. */
-export const FIELD = Object.fromEntries(FIELDS.map((field, slot) => [field, slot])) as {
-  readonly [field in RecordField]: number;
-};
+  ...Object.entries(FIELD)
+    .toSorted((a, b) => a[1] - b[1])
+    .map(([field]) => field),
+  ...OWN_FIELDS.map((field) => `ordeal/${field}`),
+] as readonly RecordField[];
+export const slotOfField = (field: RecordField): number => FIELDS.indexOf(field);
 export const UNKNOWN_SLOT = -1;
 
 /** Maps fields to their names in a file. */
@@ -105,7 +104,10 @@ const rankNames = (names: Columns, firstRank: number): [string, FieldMatch][] =>
   Object.entries(names).flatMap(([field, list]) =>
     list
       .split(' ')
-      .map((name, at): [string, FieldMatch] => [name, { slot: FIELD[field as RecordField], rank: firstRank + at }]),
+      .map((name, at): [string, FieldMatch] => [
+        name,
+        { slot: slotOfField(field as RecordField), rank: firstRank + at },
+      ]),
   );
 const CANONICAL_NAMES = Object.fromEntries(
   FIELDS.filter((field) => !field.includes('/')).map((field) => [field, normaliseName(field)]),
@@ -137,7 +139,7 @@ export class FieldNames {
   constructor(columns: Columns, isMapped = false) {
     this.isMapped = isMapped;
     for (const [field, given] of Object.entries(columns)) {
-      const slot = FIELD[field as RecordField];
+      const slot = slotOfField(field as RecordField);
       const [, name = given, declared = ''] = (TIME_SLOTS.has(slot) && WITH_DECLARED_UNIT.exec(given)) || [];
       const unit = TIME_SLOTS.has(slot) ? (NS_PER_UNIT.get(declared) ?? splitUnit(name)?.unit) : undefined;
       const match: FieldMatch = { slot, rank: DECLARED_RANK, unit };
@@ -160,7 +162,8 @@ export class FieldNames {
   }
 
   #lookUp(name: string): FieldMatch | null {
-    if (name.startsWith('ordeal/')) return name in FIELD ? { slot: FIELD[name as RecordField], rank: 0 } : null;
+    if (name.startsWith('ordeal/'))
+      return FIELDS.includes(name as RecordField) ? { slot: slotOfField(name as RecordField), rank: 0 } : null;
     const normalised = normaliseName(name);
     this.#missing.delete(normalised);
     const declared = this.#declared.get(normalised);

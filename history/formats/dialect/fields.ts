@@ -16,7 +16,6 @@ import { formatColumnsOption, guessFieldNames } from './columns.ts';
 import {
   DECLARED_RANK,
   type EventRecord,
-  FIELD,
   FIELDS,
   type FieldNames,
   type FileColumn,
@@ -24,6 +23,7 @@ import {
   UNKNOWN_SLOT,
 } from './field-names.ts';
 import { CALL_WRAPPER_NAME, holdsFields, type ReplyDetector, valueAt } from './nested.ts';
+import * as FIELD from './slots.ts';
 import { isBlank, type ReportedOutcome, saysFailed } from './vocabulary.ts';
 
 interface DeclaredPath {

@@ -4,7 +4,8 @@
  */
 
 import { isRecord, type Json } from '../../operation.ts';
-import { FIELD, type FieldNames, type FileColumn, normaliseName, UNKNOWN_SLOT } from './field-names.ts';
+import { type FieldNames, type FileColumn, normaliseName, UNKNOWN_SLOT } from './field-names.ts';
+import * as FIELD from './slots.ts';
 
 /** Names of objects that hold all of a call's arguments, or its whole response. */
 export const CALL_WRAPPER_NAME = /^:?(?:args|arguments|input|response|output)$/i;

@@ -4,8 +4,9 @@
  */
 
 import { EXPECTED_EVENT, shortJson } from '../format.ts';
-import { type EventRecord, FIELD } from './field-names.ts';
+import type { EventRecord } from './field-names.ts';
 import type { RecordFields } from './fields.ts';
+import * as FIELD from './slots.ts';
 import { type EventType, parseEventType } from './vocabulary.ts';
 
 export type RecordKind = EventType | 'operation';

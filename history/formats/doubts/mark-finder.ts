@@ -4,8 +4,8 @@
  */
 
 import type { Json } from '../../operation.ts';
-import { FIELD } from '../dialect/field-names.ts';
 import type { RecordFields } from '../dialect/fields.ts';
+import * as FIELD from '../dialect/slots.ts';
 import { bareName, standardFunctionName } from '../dialect/vocabulary.ts';
 import {
   formatMark,

@@ -7,8 +7,8 @@ import type { OperationColumns } from '../../columns.ts';
 import { isRecord, type Json, type Operation } from '../../operation.ts';
 import { hasRole, returnsFoundValue } from '../../operation-names.ts';
 import { type ColumnsFlag, formatColumnsOption } from '../dialect/columns.ts';
-import { FIELD } from '../dialect/field-names.ts';
 import type { RecordFields } from '../dialect/fields.ts';
+import * as FIELD from '../dialect/slots.ts';
 import {
   EXPECTED_OUTCOME,
   isUnderstoodError,

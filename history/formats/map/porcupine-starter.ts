@@ -2,7 +2,8 @@
 
 import { escapeToOneLine } from '../../../runtime/escape-invisible.ts';
 import { isRecord, type Json } from '../../operation.ts';
-import { FIELD, guessField } from '../dialect/field-names.ts';
+import { guessField } from '../dialect/field-names.ts';
+import * as FIELD from '../dialect/slots.ts';
 import { shortJson } from '../format.ts';
 
 /** Null if the file's first record is neither a `porcupine.Operation` nor a `porcupine.Event`. */

@@ -142,6 +142,13 @@ export class ByteReader {
     return true;
   }
 
+  /** Consumes the byte if it comes next. */
+  takeByte(byte: number): boolean {
+    if (this.bytes[this.position] !== byte) return false;
+    this.position++;
+    return true;
+  }
+
   error(what: string): HistoryError {
     return new HistoryError(what, this.line);
   }

@@ -3,6 +3,7 @@
  * inlines them.
  */
 
+export const TAB = 9;
 export const LF = 10;
 export const CR = 13;
 export const SPACE = 32;
@@ -22,5 +23,6 @@ export const OPEN_BRACKET = 91;
 export const BACKSLASH = 92;
 export const CLOSE_BRACKET = 93;
 export const UNDERSCORE = 95;
+export const LOWER_N = 110;
 export const OPEN_BRACE = 123;
 export const CLOSE_BRACE = 125;

@@ -1,9 +1,10 @@
 /** The cells of a line, as spreadsheets and loggers write them. */
 
 import Papa from 'papaparse';
-import type { Json } from '../../operation.ts';
+import { isRecord, type Json } from '../../operation.ts';
 import { HistoryError } from '../format.ts';
 import { ValueReader } from './value-reader.ts';
+import { WORD_BYTES_MAX } from './word-cache.ts';
 
 export const SEPARATORS = [';', ',', '\t', '|'];
 /** Columns may also be separated by spaces, provided that no cell is empty. */
@@ -36,10 +37,23 @@ function escapeStrayQuotes(row: string, separator: string): string {
 export const replaceDecimalComma = (cell: string): string => cell.replace(/^(-?\d+),(\d+(?:E[+-]\d+)?)$/, '$1.$2');
 
 const MAY_BE_VALUE = /^(?:[-\d[{"(<#]|nil$|null$|none$|undefined$|n\/a$|true$|false$)/i;
+/** Cells such as `nil` and `[0 1]` repeat throughout a table. */
+const SHORT_CELLS = new Map<string, Json>();
+const SHORT_CELLS_MAX = 1000;
 
 /** Parses a cell as a number, nil, boolean or list, and otherwise as a string. */
 export function parseCell(cell: string): Json {
   if (!MAY_BE_VALUE.test(cell)) return cell;
+  const known = SHORT_CELLS.get(cell);
+  if (known !== undefined) return Array.isArray(known) ? known.slice() : known;
+  const value = parseValue(cell);
+  const isFlat = Array.isArray(value) ? value.every(Number.isFinite) : !isRecord(value);
+  if (isFlat && cell.length <= WORD_BYTES_MAX && SHORT_CELLS.size < SHORT_CELLS_MAX)
+    SHORT_CELLS.set(cell, Array.isArray(value) ? value.slice() : value);
+  return value;
+}
+
+function parseValue(cell: string): Json {
   if (/^(?:0|[1-9]\d{0,14})$/.test(cell)) return Number(cell);
   if (/^(?:-|nil|null|none|undefined|\(nil\)|<(?:nil|null|none)>|#?n\/a)$/i.test(cell)) return null;
   if (/^(?:true|false)$/i.test(cell)) return cell.toLowerCase() === 'true';

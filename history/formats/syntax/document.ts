@@ -13,7 +13,7 @@ import { type Location, locateRecord } from '../location.ts';
 import { OTHER_LINES, type ReadAudit } from '../read-audit.ts';
 import { describeInvalidUtf8, NEED_MORE } from './byte-reader.ts';
 import { CLOSE_BRACKET, CLOSE_PAREN, COMMA, HASH, LF, OPEN_BRACE, OPEN_BRACKET, OPEN_PAREN, SPACE } from './bytes.ts';
-import { readLogRow } from './jepsen-rows.ts';
+import { readLogRow, readUsualRow } from './jepsen-rows.ts';
 import { EVENT_TYPE_FIELD, LineParser, PYTHON_OR_GO_MAP } from './lines.ts';
 import { JSON_OBJECT, MapParser } from './maps.ts';
 import { type RecordLayout, type RecordSink, rowLayout } from './record.ts';
@@ -50,6 +50,8 @@ export class DocumentParser {
   #awaitedBytes = 0;
   #bytes = 0;
   #hadMaps = false;
+  #hadRows = false;
+  readonly #row: (Json | undefined)[] = [];
   #isJepsenLog = false;
   /** The last line that holds several records, and how many of them were read. */
   #sharedLine = 0;
@@ -106,7 +108,7 @@ export class DocumentParser {
         const c = reader.next();
         if (depth > 0 && this.#vector === null && c !== OPEN_BRACKET && c !== OPEN_PAREN) wrappers.advance();
         else if (c === -1) return;
-        else this.#readItem(c, position);
+        else if (!this.#hadRows || !this.#tryReadRow()) this.#readItem(c, position);
       } catch (thrown) {
         if (thrown !== NEED_MORE) throw thrown;
         reader.rewind(position, line);
@@ -115,6 +117,15 @@ export class DocumentParser {
         return;
       }
     }
+  }
+
+  #tryReadRow(): boolean {
+    const reader = this.#reader;
+    const { position, line } = reader;
+    const layout = this.#vector === null ? readUsualRow(reader, this.#row) : null;
+    if (layout === null) reader.rewind(position, line);
+    else this.#sink.add(layout, this.#row, line);
+    return layout !== null;
   }
 
   /** Reads a map, a line of text, or a bracket that opens or closes a vector of records. */
@@ -225,6 +236,7 @@ export class DocumentParser {
       this.#table = TableParser.fromHeader(text, line, this.#fields, this.#audit);
     if ((record ?? this.#table) !== null && !this.#reader.isLineUtf8)
       throw new HistoryError(describeInvalidUtf8(text), line);
+    this.#hadRows ||= record?.layout.syntax.endsWith('rows') === true;
     if (record !== null) this.#sink.add(record.layout, record.values, line);
     else if (this.#table === null && /[\p{L}\d]/u.test(text)) this.#audit.ignore(OTHER_LINES, line);
   }

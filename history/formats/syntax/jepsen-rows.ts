@@ -3,16 +3,11 @@
 import type { Json } from '../../operation.ts';
 import { isRead } from '../../operation-names.ts';
 import { excerpt, HistoryError } from '../format.ts';
+import { CR, LF, TAB } from './bytes.ts';
 import { SEPARATORS, splitCells } from './cells.ts';
 import { type RecordLayout, type RecordValues, rowLayout } from './record.ts';
 import { ValueReader } from './value-reader.ts';
 
-/**
- * A fast path for rows whose value needs no parser. Its groups: 1 log prefix, 2 process, 3 type, 4 function, 5 integer
- * value, 6 and 7 a pair of integers, 8 error.
- */
-const FAST_PATH_ROW =
-  /^(INFO +jepsen\.util - )?(\d+)\t(:invoke|:ok|:fail|:info)\t(:[a-z]+)\t(?:nil|(0|[1-9]\d{0,8})|\[(0|[1-9]\d{0,8}) (0|[1-9]\d{0,8})\]|(?<=:(?:fail|info)\t:[a-z]+\t):([a-z-]+))$/;
 const ROW = /(?:^|\s)(:?[^\s:]+)[ \t]+(:(?:invoke|ok|fail|info))[ \t]+(:[^\s]+)(?:[ \t]+(.*))?$/s;
 /** Like ROW, but without colons. Only numbers and timestamps may precede the event. */
 const ROW_WITHOUT_COLONS =
@@ -41,14 +36,24 @@ export interface LineRecord {
   readonly inCells?: boolean;
 }
 
-export function parseUsualRow(line: string): LineRecord | null {
-  const row = FAST_PATH_ROW.exec(line);
-  if (row === null) return null;
-  const value = row[5] !== undefined ? Number(row[5]) : row[6] === undefined ? null : [Number(row[6]), Number(row[7])];
-  return {
-    layout: row[1] === undefined ? PLAIN_LAYOUT : PREFIXED_LAYOUT,
-    values: [Number(row[2]), row[3], row[4], value, row[8]],
-  };
+/** What Jepsen's old logs have before each row. */
+const LOG_PREFIX = Object.assign(ValueReader.of('INFO  jepsen.util - '), { position: 20 }).literalSince(0, 1);
+
+/** Reads a row with a plain value from its bytes into `values`. Null for any other line: the caller must rewind. */
+export function readUsualRow(reader: ValueReader, values: (Json | undefined)[]): RecordLayout | null {
+  const layout = reader.take(LOG_PREFIX) ? PREFIXED_LAYOUT : PLAIN_LAYOUT;
+  for (let at = 0; at < 4; at++) {
+    values[at] = reader.readPlainValue();
+    if (values[at] === undefined || (at < 3 && !reader.takeByte(TAB))) return null;
+  }
+  const type = values[1];
+  const value = values[3];
+  const isFailure = type === ':fail' || type === ':info';
+  const isEvent = typeof values[0] === 'number' && (isFailure || type === ':invoke' || type === ':ok');
+  if (!isEvent || typeof values[2] !== 'string' || (reader.peek(0) !== LF && reader.peek(0) !== CR)) return null;
+  values[4] = isFailure && typeof value === 'string' ? value.slice(1) : undefined;
+  if (values[4] !== undefined) values[3] = null;
+  return layout;
 }
 
 /**
@@ -92,7 +97,7 @@ export function parseJepsenRow(line: string, lineNumber: number, hadCells: boole
 
 /** A line of a file that is known to be Jepsen's log. Null for other text. Throws HistoryError for a damaged row. */
 export function readLogRow(line: string, lineNumber: number): LineRecord | null {
-  const row = parseUsualRow(line) ?? parseJepsenRow(line, lineNumber, false);
+  const row = parseJepsenRow(line, lineNumber, false);
   if (row === null) requireNotDamagedRow(line, lineNumber);
   return row;
 }

@@ -2,7 +2,7 @@
 
 import type { FieldNames } from '../dialect/field-names.ts';
 import { parseEventType } from '../dialect/vocabulary.ts';
-import { type LineRecord, parseJepsenRow, parseUsualRow, requireNotDamagedRow } from './jepsen-rows.ts';
+import { type LineRecord, parseJepsenRow, requireNotDamagedRow } from './jepsen-rows.ts';
 import { JSON_OBJECT, MapParser } from './maps.ts';
 import type { RecordLayout } from './record.ts';
 import { ValueReader } from './value-reader.ts';
@@ -43,8 +43,6 @@ export class LineParser {
 
   /** Null for other text. Throws HistoryError for a damaged record. */
   read(given: string, line: number): LineRecord | null {
-    const usual = parseUsualRow(given);
-    if (usual !== null) return usual;
     const text = PYTHON.test(given) ? convertPythonToJson(given) : GO.test(given) ? convertGoToNameValue(given) : given;
     if (text.includes('{') && (EVENT_TYPE_FIELD.test(text) || this.#fields.canFormRecord(findJsonNames(text))))
       return this.#parseMap(text.slice(text.indexOf('{')), line);

@@ -1,6 +1,7 @@
 /** Parses a history in the form of a table with a header row, such as the CSV or TSV that a spreadsheet saves. */
 
-import { FIELD, type FieldNames } from '../dialect/field-names.ts';
+import type { FieldNames } from '../dialect/field-names.ts';
+import * as FIELD from '../dialect/slots.ts';
 import { parseEventType } from '../dialect/vocabulary.ts';
 import { excerpt, HistoryError } from '../format.ts';
 import type { ReadAudit } from '../read-audit.ts';

@@ -16,7 +16,7 @@ import { ByteReader, describeInvalidUtf8, NEED_MORE } from './byte-reader.ts';
 import * as BYTE from './bytes.ts';
 import { canonicalJson, encodeMapKey } from './map-keys.ts';
 import { parseEdnNumber, parseJsonNumber } from './numbers.ts';
-import { WORD_BYTES_MAX, WordCache } from './word-cache.ts';
+import { WordCache } from './word-cache.ts';
 
 const DIGITS_SAFE = 15;
 const BYTE_ORDER_MARK = [0xef, 0xbb, 0xbf];
@@ -27,6 +27,8 @@ const buildByteTable = (matches: (c: number) => boolean): Uint8Array =>
 /** Bytes that end a keyword, number or symbol, including the 0 at the end of the text. */
 const ENDS_TOKEN = buildByteTable((c) => c <= BYTE.SPACE || '"(),;[]{}'.includes(String.fromCharCode(c)));
 const INTERRUPTS_STRING = buildByteTable((c) => c === BYTE.QUOTE || c === BYTE.BACKSLASH || c === BYTE.LF || c === 0);
+/** ASCII that stands for itself in a string. */
+const IS_PLAIN = buildByteTable((c) => INTERRUPTS_STRING[c] === 0 && c < 0x80);
 /** Bytes that may begin something other than a value. */
 const MAY_BE_BLANK = buildByteTable(
   (c) => c <= BYTE.SPACE || c >= 0x80 || c === BYTE.COMMA || c === BYTE.SEMICOLON || c === BYTE.HASH,
@@ -43,6 +45,7 @@ const OPAQUE_TAGS: ReadonlySet<string> = new Set(['object', 'error']);
 const TOKENS = new WordCache();
 const EDN_STRINGS = new WordCache();
 const LITERAL_STRINGS = new WordCache();
+const CELLS = new WordCache();
 /** Reused, so that a list is allocated once, in its final size. */
 const integers: number[] = [];
 
@@ -128,10 +131,7 @@ export class ValueReader extends ByteReader {
       if (end === start) cells.push(undefined);
       else if (digits === end - start && digits <= DIGITS_SAFE && (digits === 1 || bytes[start] !== BYTE.ZERO))
         cells.push(number);
-      else
-        cells.push(
-          (LITERAL_STRINGS.access(this.view, start, end - start) ?? this.#decodeCell(start, end)).trim() || undefined,
-        );
+      else cells.push((CELLS.find(this.view, start, end - start) ?? this.#decodeCell(start, end)) || undefined);
       if (c === separator) continue;
       this.position = at;
       this.endLine();
@@ -140,8 +140,32 @@ export class ValueReader extends ByteReader {
   }
 
   #decodeCell(start: number, end: number): string {
-    const text = this.#decode(start, end);
-    return text.includes('\\') ? text : this.#remember(LITERAL_STRINGS, start, end, text);
+    return remember(CELLS, this.#decode(start, end).trim());
+  }
+
+  /**
+   * Reads a cell of one of Jepsen's rows, if it is a small integer, a list of those, a keyword or nil. For any other it
+   * returns undefined, and the caller must rewind.
+   */
+  readPlainValue(): Json | undefined {
+    const { bytes } = this;
+    let c = bytes[this.position] as number;
+    if (c === BYTE.OPEN_BRACKET) {
+      this.position++;
+      return this.#tryReadIntegerList(BYTE.CLOSE_BRACKET);
+    }
+    if (c === BYTE.COLON || c === BYTE.LOWER_N) {
+      const token = this.#readToken();
+      return token === 'nil' ? null : c === BYTE.COLON && token.length > 1 ? token : undefined;
+    }
+    let number: number | undefined;
+    for (
+      ;
+      c >= BYTE.ZERO && c <= BYTE.NINE && number !== 0 && (number ?? 0) < 1e8;
+      c = bytes[++this.position] as number
+    )
+      number = (number ?? 0) * 10 + c - BYTE.ZERO;
+    return number;
   }
 
   /** Moves past the `#tag` that comes next. */
@@ -170,13 +194,17 @@ export class ValueReader extends ByteReader {
     const c = this.next();
     if (c >= BYTE.ZERO && c <= BYTE.NINE) return this.#readNumber(c);
     if (c === BYTE.COLON && !this.json) return this.#readToken();
+    if (c === BYTE.QUOTE && depth <= READ_LIMITS.nestingMax)
+      return this.#readString(this.json ? LITERAL_STRINGS : EDN_STRINGS);
+    return this.#readOtherValue(c, depth);
+  }
+
+  #readOtherValue(c: number, depth: number): Json {
     if (depth > READ_LIMITS.nestingMax)
       throw this.error(`values are nested deeper than ${READ_LIMITS.nestingMax} levels`);
     switch (c) {
       case -1:
         throw this.error('the file ends in the middle of a value: it is cut off');
-      case BYTE.QUOTE:
-        return this.#readString(this.json ? LITERAL_STRINGS : EDN_STRINGS);
       case BYTE.OPEN_BRACKET:
       case BYTE.OPEN_PAREN:
         this.position++;
@@ -215,11 +243,11 @@ export class ValueReader extends ByteReader {
     while (ENDS_TOKEN[bytes[at] as number] === 0) at++;
     if (at >= this.end && !this.final) throw NEED_MORE;
     this.position = at;
-    return TOKENS.access(this.view, start, at - start) ?? this.#decodeToken(start, at);
+    return TOKENS.find(this.view, start, at - start) ?? this.#decodeToken(start, at);
   }
 
   #decodeToken(start: number, end: number): string {
-    return this.#remember(TOKENS, start, end, this.#decode(start, end));
+    return remember(TOKENS, this.#decode(start, end));
   }
 
   #decode(start: number, end: number): string {
@@ -227,14 +255,6 @@ export class ValueReader extends ByteReader {
     if (text.includes('\uFFFD') && !this.#lenient && !isUtf8(this.bytes.subarray(start, end)))
       throw this.error(describeInvalidUtf8(text));
     return text;
-  }
-
-  /** Leaves out invalid bytes, which another reader may have to refuse. */
-  #remember(cache: WordCache, start: number, end: number, text: string): string {
-    if (end - start > WORD_BYTES_MAX || text.includes('\uFFFD')) return text;
-    // As a property name, a word such as :invoke becomes the one copy that V8 compares by address.
-    const word = /^:?[a-z]+$/.test(text) ? (Object.keys({ __proto__: null, [text]: 0 })[0] as string) : text;
-    return cache.access(this.view, start, end - start, word) as string;
   }
 
   /** Most tokens are integers, which are parsed without allocating a string. */
@@ -295,16 +315,21 @@ export class ValueReader extends ByteReader {
 
   #readString(cache: WordCache): string {
     const start = this.position + 1;
-    const end = this.#skipString();
-    return cache.access(this.view, start, end - start) ?? this.#decodeString(cache, start, end);
+    const { bytes } = this;
+    let end = start;
+    while (IS_PLAIN[bytes[end] as number] === 1) end++;
+    const isPlain = bytes[end] === BYTE.QUOTE;
+    if (isPlain) this.position = end + 1;
+    else end = this.#skipString();
+    return cache.find(this.view, start, end - start) ?? this.#decodeString(cache, start, end, isPlain);
   }
 
-  #decodeString(cache: WordCache, start: number, end: number): string {
-    const raw = this.#decode(start, end);
-    const isEscaped = raw.includes('\\');
+  #decodeString(cache: WordCache, start: number, end: number, isPlain: boolean): string {
+    const raw = isPlain ? this.bytes.toString('latin1', start, end) : this.#decode(start, end);
+    const isEscaped = !isPlain && raw.includes('\\');
     const text = isEscaped ? this.#unescape(raw) : raw;
     const value = cache === EDN_STRINGS ? encodeEdnString(text) : text;
-    return isEscaped ? value : this.#remember(cache, start, end, value);
+    return isPlain ? cache.offer(value) : isEscaped ? value : remember(cache, value);
   }
 
   #unescape(raw: string): string {
@@ -337,8 +362,8 @@ export class ValueReader extends ByteReader {
   }
 
   #readList(close: number, depth: number): Json[] {
-    const count = this.#tryReadIntegerList(close);
-    if (count >= 0) return count === 2 ? [integers[0] as number, integers[1] as number] : integers.slice(0, count);
+    const list = this.#tryReadIntegerList(close);
+    if (list !== undefined) return list;
     const { bytes } = this;
     let first: Json = null;
     let second: Json = null;
@@ -369,15 +394,15 @@ export class ValueReader extends ByteReader {
   }
 
   /**
-   * A fast path for lists of small integers, which make up most of a file of transactions or sets. Reads the list into
-   * `integers` and returns its length. Returns -1, and consumes nothing, for any other list.
+   * A fast path for lists of small integers, which make up most of a file of transactions or sets. Returns undefined,
+   * and consumes nothing, for any other list.
    */
-  #tryReadIntegerList(close: number): number {
+  #tryReadIntegerList(close: number): Json[] | undefined {
     const { bytes } = this;
     for (let at = this.position, count = 0; ; at++) {
       let c = bytes[at] as number;
       let number = c - BYTE.ZERO;
-      if (number < 0 || number > 9) return -1;
+      if (number < 0 || number > 9) return undefined;
       for (
         c = bytes[++at] as number;
         c >= BYTE.ZERO && c <= BYTE.NINE && number > 0 && number < 1e8;
@@ -387,9 +412,9 @@ export class ValueReader extends ByteReader {
       integers[count++] = number;
       if (c === close) {
         this.position = at + 1;
-        return count;
+        return count === 2 ? [integers[0] as number, integers[1] as number] : integers.slice(0, count);
       }
-      if (c !== BYTE.SPACE && c !== BYTE.COMMA) return -1;
+      if (c !== BYTE.SPACE && c !== BYTE.COMMA) return undefined;
       if (bytes[at + 1] === BYTE.SPACE) at++;
     }
   }
@@ -439,6 +464,9 @@ export class ValueReader extends ByteReader {
     return this.#readMap(depth + 1, tag.slice(1));
   }
 }
+
+/** Leaves out invalid bytes, which another reader may have to refuse. */
+const remember = (cache: WordCache, text: string): string => (text.includes('\uFFFD') ? text : cache.offer(text));
 
 /** The distinct items, in the order of their JSON texts. */
 function sortSet(items: Json[]): Json[] {

@@ -5,8 +5,8 @@
  */
 
 import { addColumnsAdvice } from '../../dialect/columns.ts';
-import { FIELD } from '../../dialect/field-names.ts';
 import type { RecordFields } from '../../dialect/fields.ts';
+import * as FIELD from '../../dialect/slots.ts';
 import type { HistoryError } from '../../format.ts';
 import { readOutcome, readStatus } from '../outcomes.ts';
 import { TimeParser } from './parser.ts';

@@ -6,8 +6,8 @@
 
 import type { Json } from '../../../operation.ts';
 import { addColumnsAdvice } from '../../dialect/columns.ts';
-import { FIELD } from '../../dialect/field-names.ts';
 import type { RecordFields } from '../../dialect/fields.ts';
+import * as FIELD from '../../dialect/slots.ts';
 import { matchesFieldName, visitNested } from '../../doubts/marks.ts';
 import { HistoryError } from '../../format.ts';
 import { TimeParser } from './parser.ts';
