@@ -3,7 +3,10 @@
  * the numbers into the code that runs for every record.
  */
 
-export const process = 0;
+// A variable named `process` would hide the global one from the other code in its chunk of the bundle.
+const client = 0;
+
+export { client as process };
 export const type = 1;
 export const f = 2;
 export const key = 3;
