@@ -7,7 +7,8 @@ import { HistoryError } from '../formats/format.ts';
 
 type Chunks = AsyncIterable<Buffer | string> | Iterable<Buffer>;
 
-const CHUNK_BYTES = 1 << 18;
+/** A larger chunk would push the reader's tables out of the processor's cache. */
+const CHUNK_BYTES = 1 << 16;
 /** A gzip file may unpack to no more than this. */
 const UNPACKED_BYTES_MAX = 16 * 2 ** 30;
 
@@ -36,7 +37,7 @@ async function* readChunks(path: string): AsyncGenerator<Buffer> {
     for (let count = 1, length = readSync(file, chunk); length > 0; length = readSync(file, chunk)) {
       yield chunk.subarray(0, length);
       // Lets timers and signals be handled.
-      if (count++ % 16 === 0) await new Promise(setImmediate);
+      if (count++ % 64 === 0) await new Promise(setImmediate);
     }
   } finally {
     closeSync(file);

@@ -119,9 +119,9 @@ export class HistoryReader implements RecordSink {
     const { position, current: operation } = builder;
     audit.used++;
     audit.noteColumns(fields);
-    const beginsOperation = position === countBefore;
     const isFromUnknownTool = this.#errors !== null;
-    this.#unread.observe(fields, position, beginsOperation, isCompletion, isFromUnknownTool);
+    if (fields.plan.unknown.length > 0)
+      this.#unread.observe(fields, position, position === countBefore, isCompletion, isFromUnknownTool);
     if (kind !== 'operation' && fields.record[FIELD.time] === undefined)
       this.#unreadTimes.observe(fields, position, !isCompletion);
     if (!isCompletion) return;

@@ -35,7 +35,7 @@ export class WholeOperationsBuilder extends HistoryBuilder {
     const { record } = fields;
     if (kind !== 'operation') throw fields.error('an event among whole operations; expected one or the other');
     const { records } = this.dialect;
-    const [start, end] = this.times.readSpan();
+    const { start, end } = this.times.readSpan();
     const clientId = parseClientId(record[FIELD.process]) as ClientId;
     if (
       typeof clientId !== 'string' &&

@@ -7,7 +7,7 @@
  * more fields, such as Porcupine's `Input`, are flattened first.
  */
 
-import { isRecord } from '../../operation.ts';
+import { isRecord, type Json } from '../../operation.ts';
 import { HistoryError, shortJson } from '../format.ts';
 import { parseCell, replaceDecimalComma } from '../syntax/cells.ts';
 import type { RecordLayout, RecordValues } from '../syntax/record.ts';
@@ -105,6 +105,7 @@ export class RecordFields {
   readonly replies: ReplyDetector | undefined;
   readonly names: FieldNames;
   readonly #plans = new WeakMap<RecordLayout, FieldPlan>();
+  readonly #parsedCells: (Json | undefined)[] = [];
   #layout: RecordLayout | null = null;
   #planOfLayout: FieldPlan;
   /** These describe the last record. */
@@ -149,7 +150,14 @@ export class RecordFields {
       const column = plan.primary[at] as FileColumn;
       record[column.slot] = values[column.at];
     }
-    // Given `timedOut: false, cancelled: true`, the true value wins.
+    if (plan.secondary.length > 0) this.#readSecondaryColumns();
+    if (isRecord(record[FIELD.value])) this.replies?.observeValue(record[FIELD.value] as object);
+    return record;
+  }
+
+  /** Given `timedOut: false, cancelled: true`, the true value wins. */
+  #readSecondaryColumns(): void {
+    const { plan, values, record } = this;
     for (const { slot, at } of plan.secondary) {
       const current = record[slot] ?? null;
       const other = values[at];
@@ -158,8 +166,6 @@ export class RecordFields {
         slot === FIELD.failed ? !saysFailed(current) : current === null || (isEmpty && Boolean(other));
       if (mayOverwrite && other !== undefined) record[slot] = other;
     }
-    if (isRecord(record[FIELD.value])) this.replies?.observeValue(record[FIELD.value] as object);
-    return record;
   }
 
   columnOf(slot: number): FileColumn | undefined {
@@ -288,13 +294,16 @@ export class RecordFields {
   }
 
   #parseCells(cells: RecordValues, decimalComma: boolean): RecordValues {
-    const values = cells.slice();
-    for (const { at, isText, slot } of this.plan.columns) {
+    const values = this.#parsedCells;
+    const { columns } = this.plan;
+    if (values.length !== columns.length) values.length = columns.length;
+    for (let at = 0; at < columns.length; at++) {
+      const { isText, slot } = columns[at] as FileColumn;
       const cell = cells[at];
-      if (typeof cell === 'number' && (slot === FIELD.f || slot === FIELD.type)) values[at] = String(cell);
-      if (typeof cell !== 'string') continue;
-      const text = decimalComma ? replaceDecimalComma(cell) : cell;
-      values[at] = isText ? text : parseCell(text);
+      if (typeof cell === 'string') {
+        const text = decimalComma ? replaceDecimalComma(cell) : cell;
+        values[at] = isText ? text : parseCell(text);
+      } else values[at] = typeof cell === 'number' && (slot === FIELD.f || slot === FIELD.type) ? String(cell) : cell;
     }
     return values;
   }

@@ -38,18 +38,18 @@ export const replaceDecimalComma = (cell: string): string => cell.replace(/^(-?\
 
 const MAY_BE_VALUE = /^(?:[-\d[{"(<#]|nil$|null$|none$|undefined$|n\/a$|true$|false$)/i;
 /** Cells such as `nil` and `[0 1]` repeat throughout a table. */
-const SHORT_CELLS = new Map<string, Json>();
-const SHORT_CELLS_MAX = 1000;
+const SHORT_CELLS: { [cell: string]: Json | undefined } = Object.create(null);
+const SHORT_CELLS_MAX = 4000;
+let shortCellCount = 0;
 
 /** Parses a cell as a number, nil, boolean or list, and otherwise as a string. */
 export function parseCell(cell: string): Json {
-  if (!MAY_BE_VALUE.test(cell)) return cell;
-  const known = SHORT_CELLS.get(cell);
+  const known = cell.length > WORD_BYTES_MAX ? undefined : SHORT_CELLS[cell];
   if (known !== undefined) return Array.isArray(known) ? known.slice() : known;
-  const value = parseValue(cell);
+  const value = MAY_BE_VALUE.test(cell) ? parseValue(cell) : cell;
   const isFlat = Array.isArray(value) ? value.every(Number.isFinite) : !isRecord(value);
-  if (isFlat && cell.length <= WORD_BYTES_MAX && SHORT_CELLS.size < SHORT_CELLS_MAX)
-    SHORT_CELLS.set(cell, Array.isArray(value) ? value.slice() : value);
+  if (isFlat && cell.length <= WORD_BYTES_MAX && shortCellCount++ < SHORT_CELLS_MAX)
+    SHORT_CELLS[cell] = Array.isArray(value) ? value.slice() : value;
   return value;
 }
 

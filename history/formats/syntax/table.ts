@@ -25,6 +25,7 @@ export class TableParser {
   readonly #typeAndTimeColumns: readonly number[];
   readonly #functionColumns: readonly number[];
   readonly #isMapped: boolean;
+  readonly #cells: (string | number | undefined)[] = [];
   #isFirst = true;
 
   /** The table that this line is the header of. Without a map, it must name a function, and a type or a start. */
@@ -60,10 +61,11 @@ export class TableParser {
   /** Null for a row that holds no record. */
   readRow(reader: ValueReader): RecordValues | null {
     const { position, line } = reader;
-    const cells = this.#separator === BLANKS ? null : reader.readCells(this.#separator.charCodeAt(0));
+    const cells = this.#cells;
+    const count = this.#separator === BLANKS ? 0 : reader.readCells(this.#separator.charCodeAt(0), cells);
     const time = this.#typeAndTimeColumns[0] ?? 0;
     const isRegular =
-      cells?.length === this.layout.names.length &&
+      count === this.layout.names.length &&
       cells[time] !== undefined &&
       cells[time] !== this.layout.names[time];
     if (isRegular && !this.#isFirst) return cells;

@@ -110,12 +110,11 @@ export class ValueReader extends ByteReader {
 
   /**
    * Reads a line of a table: plain integers as numbers, other cells as trimmed text, and empty ones as undefined.
-   * Returns null, and consumes nothing, if the line has quotes that do more than enclose a cell.
+   * Returns their number, or 0 if the line has quotes that do more than enclose a cell.
    */
-  readCells(separator: number): (string | number | undefined)[] | null {
+  readCells(separator: number, cells: (string | number | undefined)[]): number {
     const { bytes } = this;
-    const cells: (string | number | undefined)[] = [];
-    for (let at = this.position; ; at++) {
+    for (let at = this.position, count = 0; ; at++) {
       const isQuoted = bytes[at] === BYTE.QUOTE;
       const start = isQuoted ? ++at : at;
       let number = 0;
@@ -125,17 +124,17 @@ export class ValueReader extends ByteReader {
       while ((c !== separator || isQuoted) && c !== BYTE.QUOTE && c !== BYTE.LF && c !== BYTE.CR && c !== 0)
         c = bytes[++at] as number;
       const end = at;
-      if (isQuoted !== (c === BYTE.QUOTE)) return null;
+      if (isQuoted !== (c === BYTE.QUOTE)) return 0;
       if (isQuoted) c = bytes[++at] as number;
-      if (c !== separator && c !== BYTE.LF && c !== BYTE.CR) return null;
-      if (end === start) cells.push(undefined);
+      if (c !== separator && c !== BYTE.LF && c !== BYTE.CR) return 0;
+      if (end === start) cells[count++] = undefined;
       else if (digits === end - start && digits <= DIGITS_SAFE && (digits === 1 || bytes[start] !== BYTE.ZERO))
-        cells.push(number);
-      else cells.push((CELLS.find(this.view, start, end - start) ?? this.#decodeCell(start, end)) || undefined);
+        cells[count++] = number;
+      else cells[count++] = (CELLS.find(this.view, start, end - start) ?? this.#decodeCell(start, end)) || undefined;
       if (c === separator) continue;
       this.position = at;
       this.endLine();
-      return cells;
+      return count;
     }
   }
 

@@ -10,8 +10,11 @@ const LENGTH_MASK = 0xff;
 const HIT = LENGTH_MASK + 1;
 const HITS_MAX = 8;
 
-/** Keeps so many bytes of an integer. */
-const maskOf = (bytes: number): number => (bytes >= 4 ? -1 : bytes <= 0 ? 0 : (1 << (8 * bytes)) - 1);
+/** For each length, the masks that keep so many bytes of three integers. */
+const MASKS = Int32Array.from({ length: 4 * (WORD_BYTES_MAX + 1) }, (_, at) => {
+  const bytes = (at >> 2) - 4 * (at & 3);
+  return bytes >= 4 ? -1 : bytes <= 0 ? 0 : 2 ** (8 * bytes) - 1;
+});
 
 export class WordCache {
   /** For each slot three integers of bytes, and a fourth with the length plus 1 and the recent hits. */
@@ -26,9 +29,9 @@ export class WordCache {
     this.#claimed = -1;
     if (length > WORD_BYTES_MAX) return undefined;
     const keys = this.#keys;
-    const a = view.getInt32(start, true) & maskOf(length);
-    const b = view.getInt32(start + 4, true) & maskOf(length - 4);
-    const c = view.getInt32(start + 8, true) & maskOf(length - 8);
+    const a = view.getInt32(start, true) & (MASKS[4 * length] as number);
+    const b = view.getInt32(start + 4, true) & (MASKS[4 * length + 1] as number);
+    const c = view.getInt32(start + 8, true) & (MASKS[4 * length + 2] as number);
     const slot = Math.imul(a ^ Math.imul(b ^ Math.imul(c, 0x2c1b3c6d), 0x85ebca6b), 0x9e3779b1) >>> (32 - SLOT_BITS);
     const at = 4 * slot;
     const tag = keys[at + 3] as number;

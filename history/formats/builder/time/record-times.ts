@@ -52,22 +52,21 @@ export class RecordTimes {
     );
   }
 
-  readSpan(): readonly [start: number, end: number | null] {
+  readSpan(): { readonly start: number; readonly end: number | null } {
     const fields = this.#fields;
     const { record } = fields;
     if (isEndUnset(fields)) record[FIELD.completedAt] = null;
     const hasBoth = (record[FIELD.invokedAt] ?? null) !== null && (record[FIELD.completedAt] ?? null) !== null;
-    const span =
+    const { start, end } =
       hasBoth || (record[FIELD.duration] ?? null) === null
-        ? ([this.readTime(FIELD.invokedAt), this.readTime(FIELD.completedAt)] as const)
+        ? { start: this.readTime(FIELD.invokedAt), end: this.readTime(FIELD.completedAt) }
         : this.#spanFromDuration();
-    const [start, end] = span;
     if (start === null && !fields.columnOf(FIELD.invokedAt) && fields.columnOf(FIELD.completedAt)?.isAlias)
       throw fields.error(
         `the operation has "${fields.nameOf(FIELD.completedAt)}" but no start time; write it even if it is 0`,
       );
     if (start === null) throw fields.createFieldError(FIELD.invokedAt, describeExpectedTime(null));
-    if (end === null || end >= start) return span as readonly [number, number | null];
+    if (end === null || end >= start) return { start, end };
     const describeField = (slot: number): string => `${fields.nameOf(slot)} (${record[slot]})`;
     throw fields.error(
       hasBoth
@@ -76,7 +75,7 @@ export class RecordTimes {
     );
   }
 
-  #spanFromDuration(): readonly [start: number, end: number] {
+  #spanFromDuration(): { readonly start: number; readonly end: number } {
     const fields = this.#fields;
     const { record } = fields;
     const slot = (record[FIELD.invokedAt] ?? null) === null ? FIELD.completedAt : FIELD.invokedAt;
@@ -105,7 +104,7 @@ export class RecordTimes {
     const anchorTime = this.readTime(slot, unit) as number;
     if (durationWithUnit === undefined && duration !== 0 && this.#unitOf(FIELD.duration) === undefined)
       this.#requireSharedUnit(slot, duration);
-    return slot === FIELD.invokedAt ? [anchorTime, anchorTime + duration] : [anchorTime - duration, anchorTime];
+    return slot === FIELD.invokedAt ? { start: anchorTime, end: anchorTime + duration } : { start: anchorTime - duration, end: anchorTime };
   }
 
   /**

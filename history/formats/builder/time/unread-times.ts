@@ -37,9 +37,14 @@ export class UnreadTimes {
 
   /** Takes an event without a time, which belongs to the operation at `position`. */
   observe(fields: RecordFields, position: number, isInvocation: boolean): void {
-    const { plan, record, values, line } = fields;
+    const { plan, record } = fields;
     const bound = (isInvocation ? undefined : record[FIELD.completedAt]) ?? record[FIELD.invokedAt];
-    if (plan.unknown.length === 0 && bound === undefined && record[FIELD.duration] === undefined) return;
+    if (plan.unknown.length > 0 || bound !== undefined || record[FIELD.duration] !== undefined)
+      this.#addFields(fields, bound, position, isInvocation);
+  }
+
+  #addFields(fields: RecordFields, bound: Json | undefined, position: number, isInvocation: boolean): void {
+    const { plan, record, values, line } = fields;
     const visit = (name: string, value: Json = null): void => {
       if (typeof value !== 'object') this.#add(name, value, position, isInvocation, line);
     };
