@@ -65,9 +65,7 @@ export class TableParser {
     const count = this.#separator === BLANKS ? 0 : reader.readCells(this.#separator.charCodeAt(0), cells);
     const time = this.#typeAndTimeColumns[0] ?? 0;
     const isRegular =
-      count === this.layout.names.length &&
-      cells[time] !== undefined &&
-      cells[time] !== this.layout.names[time];
+      count === this.layout.names.length && cells[time] !== undefined && cells[time] !== this.layout.names[time];
     if (isRegular && !this.#isFirst) return cells;
     reader.rewind(position, line);
     return this.#readIrregularRow(reader);

@@ -63,3 +63,38 @@ it('ids that only number the events pair nothing', async () => {
   await expect(read('invoke', 'ok', 'invoke', 'invoke')).rejects.toThrow(/^line 4: .*still open/);
   await expect(read('invoke', 'invoke', 'ok')).rejects.toThrow('line 3: no open invocation has the "id" 2');
 });
+
+it("a row of Jepsen's means the same whether it is read from its bytes or as a line of text", async () => {
+  const value = fc.constantFrom(
+    'nil',
+    'nil?',
+    '0',
+    '007',
+    '12',
+    '12345678901',
+    '1.5',
+    '[1 2]',
+    '[1 :a]',
+    '[1',
+    ':a',
+    '',
+  );
+  const type = fc.constantFrom(':ok', ':fail', ':info', ':okay');
+  const prefix = fc.constantFrom('', 'INFO  jepsen.util - ');
+  await fc.assert(
+    fc.asyncProperty(prefix, value, type, value, async (before, argument, completion, answer) => {
+      const rows = [
+        '0\t:invoke\t:read\tnil',
+        `10\t:invoke\t:write\t${argument}`,
+        `10\t${completion}\t:write\t${answer}`,
+      ];
+      // A space at its end makes a row an unusual one.
+      const read = (end: string) =>
+        readText(rows.map((row) => before + row + end).join('')).then(
+          ({ operations }) => operations,
+          ({ line }) => ({ refusedLine: line }),
+        );
+      expect(await read('\n')).toEqual(await read(' \n'));
+    }),
+  );
+});

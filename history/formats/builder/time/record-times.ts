@@ -104,7 +104,9 @@ export class RecordTimes {
     const anchorTime = this.readTime(slot, unit) as number;
     if (durationWithUnit === undefined && duration !== 0 && this.#unitOf(FIELD.duration) === undefined)
       this.#requireSharedUnit(slot, duration);
-    return slot === FIELD.invokedAt ? { start: anchorTime, end: anchorTime + duration } : { start: anchorTime - duration, end: anchorTime };
+    return slot === FIELD.invokedAt
+      ? { start: anchorTime, end: anchorTime + duration }
+      : { start: anchorTime - duration, end: anchorTime };
   }
 
   /**
