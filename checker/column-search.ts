@@ -72,7 +72,7 @@ export class ColumnSearch {
     this.#stateHashes = new Int32Array(rows);
   }
 
-  /** Takes a key's operations in the order of their invocations. Returns the indexes of those that took effect, in order. */
+  /** Takes a key's operations, sorted by invocation. Returns the indexes of those that took effect, in order. */
   findOrder(operations: readonly Operation[]): number[] | null {
     this.#load(operations);
     const order = this.#order;
