@@ -13,7 +13,7 @@ import { type Location, locateRecord } from '../location.ts';
 import { OTHER_LINES, type ReadAudit } from '../read-audit.ts';
 import { describeInvalidUtf8, NEED_MORE } from './byte-reader.ts';
 import { CLOSE_BRACKET, CLOSE_PAREN, COMMA, HASH, LF, OPEN_BRACE, OPEN_BRACKET, OPEN_PAREN, SPACE } from './bytes.ts';
-import { readLogRow, readUsualRow } from './jepsen-rows.ts';
+import { type LineRecord, readLogRow, readUsualRow } from './jepsen-rows.ts';
 import { EVENT_TYPE_FIELD, LineParser, PYTHON_OR_GO_MAP } from './lines.ts';
 import { JSON_OBJECT, MapParser } from './maps.ts';
 import { type RecordLayout, type RecordSink, rowLayout } from './record.ts';
@@ -58,7 +58,7 @@ export class DocumentParser {
   #recordsOnLine = 0;
   readonly signs = new SignsOfHistory();
   hadVector = false;
-  /** Not empty once a checker's report has begun. */
+  /** Not empty once the rest of the file is to be skipped. */
   readonly notes: string[] = [];
 
   constructor(fields: FieldNames, sink: RecordSink, audit: ReadAudit) {
@@ -231,13 +231,25 @@ export class DocumentParser {
       return;
     }
     if (!hasRecords) this.#isJepsenLog ||= JEPSEN_LOG_START.test(text);
-    const record = this.#isJepsenLog ? readLogRow(text, line) : this.#lines.read(text, line);
+    const record = this.#isJepsenLog ? this.#readLogLine(text, line) : this.#lines.read(text, line);
     if (record === null && !hasRecords && !this.#isJepsenLog)
       this.#table = TableParser.fromHeader(text, line, this.#fields, this.#audit);
     if ((record ?? this.#table) !== null && !this.#reader.isLineUtf8)
       throw new HistoryError(describeInvalidUtf8(text), line);
     this.#hadRows ||= record?.layout.syntax.endsWith('rows') === true;
     if (record !== null) this.#sink.add(record.layout, record.values, line);
-    else if (this.#table === null && /[\p{L}\d]/u.test(text)) this.#audit.ignore(OTHER_LINES, line);
+    else if (this.#table === null && this.notes.length === 0 && /[\p{L}\d]/u.test(text))
+      this.#audit.ignore(OTHER_LINES, line);
+  }
+
+  /** An interrupted run may stop in the middle of a row. Without that row, its operation is open or never began. */
+  #readLogLine(text: string, line: number): LineRecord | null {
+    try {
+      return readLogRow(text, line);
+    } catch (thrown) {
+      if (!(thrown instanceof HistoryError) || this.#reader.rest > 0) throw thrown;
+      this.notes.push(`the log ends in the middle of line ${line}, which was ignored`);
+      return null;
+    }
   }
 }

@@ -31,6 +31,15 @@ test('only the rows of a log count, whatever its options and results look like',
   await expect(readText(logLine('jepsen.core', OPTIONS))).rejects.toThrow('no event');
 });
 
+test('a log that ends in the middle of a row leaves its operation open', async () => {
+  const rows = [':invoke\t:read\tnil', ':ok\t:read\t[0'].map((row) => logLine('jepsen.print', `0\t${row}`));
+  const log = [logLine('jepsen.core', OPTIONS), ...rows].join('');
+  const { operations, notes } = await readText(log.trimEnd());
+  expect(operations).toMatchObject([{ f: 'read', outcome: 'info' }]);
+  expect(notes).toContain('the log ends in the middle of line 11, which was ignored');
+  await expect(readText(log)).rejects.toThrow('line 11');
+});
+
 test('a record that is neither an event nor an operation is counted, and a damaged event refused', async () => {
   const event = '{"process":0,"type":"invoke","f":"read"}\n';
   const { operations, notes } = await readText(`{"type":"meta","client":"go 1.4"}\n${event}`);
