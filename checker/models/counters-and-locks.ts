@@ -43,7 +43,7 @@ export const counterModel: HistoryModel = {
     if (typeof result === 'number' || (f === 'read' && result === null)) return null;
     return isBigNumber(result) ? 'a number, but this has too many digits; --model pn-counter is exact' : 'a number';
   },
-  weakerModels: 'if reads need only be eventually consistent, pass --model pn-counter',
+  weakerModels: 'if only reads after the last change need be right, and the run has some, pass --model pn-counter',
   explainers: { byRecounting: confirmByRecounting, classifyCore: classifyCounterCore },
   functions: COUNTER,
   acceptedOptions: ['initial', 'nilReads'],

@@ -55,10 +55,12 @@ export function findUnexpectedElement(
 
 function reportUnexpectedElement(read: Operation, unexpected: Json, adds: ReadonlyMap<Json, Operation>): Finding[] {
   const element = formatBriefly(unexpected);
+  // Name the element only if it is part of a longer result.
+  const facts = Array.isArray(read.result) ? { element } : undefined;
   const add = adds.get(toMapKey(unexpected));
   const text = `${element} was returned, but ${add === undefined || hasFailed(add) ? 'never added' : 'added only later'}.`;
   return add === undefined
-    ? [{ text, operations: [read], found: classifyAs('never-added', { read: read.index }, { element }) }]
+    ? [{ text, operations: [read], found: classifyAs('never-added', { read: read.index }, facts) }]
     : [
         {
           text,
@@ -66,7 +68,7 @@ function reportUnexpectedElement(read: Operation, unexpected: Json, adds: Readon
           found: classifyAs(
             hasFailed(add) ? 'failed-add-seen' : 'added-later',
             { read: read.index, other: add.index },
-            { element },
+            facts,
           ),
         },
       ];

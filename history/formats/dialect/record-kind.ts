@@ -4,6 +4,7 @@
  */
 
 import { EXPECTED_EVENT, shortJson } from '../format.ts';
+import { addColumnsAdvice, guessFieldNames } from './columns.ts';
 import type { EventRecord } from './field-names.ts';
 import type { RecordFields } from './fields.ts';
 import * as FIELD from './slots.ts';
@@ -49,7 +50,12 @@ export function classifyRecord(fields: RecordFields, isEventFile: boolean): Reco
     return null;
   if (record[FIELD.type] !== undefined)
     throw fields.error(`:type is ${shortJson(record[FIELD.type])}; ${EXPECTED_EVENT}`);
-  throw fields.error(
+  const error = fields.error(
     `found neither :type nor "invokedAt"; ${EXPECTED_EVENT}, or an operation like ${EXAMPLE_OPERATION}`,
   );
+  const guesses = guessFieldNames(fields.plan.unknown.map(({ name }) => name));
+  throw addColumnsAdvice(error, '; if its times have other names, pass', [
+    ['start', guesses.get(FIELD.invokedAt) ?? 'START'],
+    ['end', guesses.get(FIELD.completedAt) ?? 'END'],
+  ]);
 }

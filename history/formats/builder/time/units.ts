@@ -34,6 +34,7 @@ export function inferUnixTimeUnit(time: number): number | undefined {
 export function describeExpectedTime(given: Json | undefined): string {
   if (typeof given === 'object' && given !== null)
     return 'a number, and one object per operation: in pandas, use orient="records"';
+  if (Number(given) < 0) return 'a time from 0 on; if no answer came, leave the end empty, or make it null in a --map';
   const text = typeof given === 'string' ? given : '';
   if (/^\d(?:[.,]\d+)?E\+\d+$/i.test(text))
     return 'all its digits: a spreadsheet rounded it; format the column as a number, and save the file again';
