@@ -83,8 +83,8 @@ export class HistoryReader implements RecordSink {
     const { columns, marks, ignored } = this.#columnsFlag;
     this.#marks = marks.length === 0 ? null : new MarkFinder(marks);
     this.#audit = new ReadAudit((name) => marks.some(({ field }) => matchesFieldName(name, field)));
-    this.#unread = new UnreadFieldCollector(ignored);
     this.#names = new FieldNames(columns, options.map !== undefined);
+    this.#unread = new UnreadFieldCollector([...ignored, ...this.#names.paths.map(({ name }) => name)]);
     this.#fields = new RecordFields(this.#names, rules.createReplyDetector);
     this.#detector = new DialectDetector(options.tuples, rules.weighShape);
     this.#mapper = options.map === undefined ? null : new RecordMapper(options.map, this, this.#audit);

@@ -149,7 +149,9 @@ export class FieldNames {
       if (segments.length > 1) this.paths.push({ name, segments, match });
       // A file may have several failure flags, and `result=output.text` still needs the rest of `output`.
       const isInOwnField = segments.length > 1 && KNOWN_NAMES.get(segments[0] as string)?.slot === slot;
-      if (name === 'none' || (slot !== FIELD.failed && !isInOwnField)) this.#taken.add(slot);
+      // After `value=request.value`, the `value` in a response is still the result.
+      const isNestedValue = segments.length > 1 && slot === FIELD.value && segments.at(-1) === 'value';
+      if (name === 'none' || (slot !== FIELD.failed && !isInOwnField && !isNestedValue)) this.#taken.add(slot);
     }
   }
 

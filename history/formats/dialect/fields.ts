@@ -243,6 +243,9 @@ export class RecordFields {
     const primary: FileColumn[] = [];
     const secondary: FileColumn[] = [];
     const unknown: FileColumn[] = [];
+    const has = (...slots: number[]): boolean => columns.some(({ slot }) => slots.includes(slot));
+    // A logger's message is read only as an event's type. Anywhere else it is unread, and may hold data or an outcome.
+    const needsMessage = !has(FIELD.type) && !(has(FIELD.f) && has(FIELD.invokedAt, FIELD.completedAt, FIELD.duration));
     for (const column of columns.toSorted((a, b) => a.rank - b.rank || (a.name < b.name ? -1 : 1))) {
       const preferred = primary.find(({ slot }) => slot === column.slot);
       if (
@@ -250,7 +253,8 @@ export class RecordFields {
         (preferred.rank === CANONICAL_RANK || preferred.rank === DECLARED_RANK || preferred.name === column.name)
       )
         throw this.error(describeDuplicateKey(column.name));
-      if (column.slot !== UNKNOWN_SLOT && preferred === undefined) primary.push(column);
+      const isRead = column.slot !== UNKNOWN_SLOT && (column.slot !== FIELD.message || needsMessage);
+      if (isRead && preferred === undefined) primary.push(column);
       else if (preferred !== undefined && isSecondaryColumn(column, preferred)) secondary.push(column);
       else unknown.push({ ...column, name: column.path });
     }

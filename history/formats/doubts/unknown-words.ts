@@ -34,6 +34,7 @@ import {
 import {
   hasContent,
   isDataName,
+  isOrdinaryName,
   isRequestField,
   splitIntoWords,
   type UnknownError,
@@ -44,11 +45,11 @@ import {
 /** A field with more words holds no codes, so it only counts whether it is filled. */
 const CODES_MAX = 8;
 const ERRORS_MAX = 1000;
-/** The last words of the names of ordinary columns. */
-const ORDINARY_NAME =
-  /^(?:id|seq|index|size|bytes|len|length|count|shard|partition|ttl|[num]s|debug|tag|label|level|(?:note|comment|remark)s?)$/;
 /** These say that a call failed, but not how. */
 const GENERIC_ERROR = /^(?:error|fail|failed|failure|no|false|f|ok)$/i;
+
+/** In a flag with one of these names, true is the word for success. */
+const SUCCESS_NAME = /^(?:ack|acked|acknowledged|applied|committed|confirmed|done|durable|persisted|stored|written)$/;
 
 const isConditional = hasRole('tries');
 const returnsData = hasRole('reads', 'takes', 'issues', 'asks');
@@ -125,10 +126,7 @@ export function requireNoUnknownWords(unread: UnreadData, { marks, ignored }: Co
 }
 
 const isOrdinary = (field: UnreadField): boolean =>
-  isDataName(field.name) ||
-  ORDINARY_NAME.test(splitIntoWords(field.name).at(-1) ?? '') ||
-  field.atCompletion.some(isLabel) ||
-  isRequestField(field);
+  isDataName(field.name) || isOrdinaryName(field.name) || field.atCompletion.some(isLabel) || isRequestField(field);
 
 /** An object, a measurement, or the name of a machine or a request: "n2", "10.0.0.1:2379". Codes have capitals. */
 const isLabel = (value: Json = null): boolean =>
@@ -141,13 +139,19 @@ const reportsFailure = (value: Json): boolean => typeof value === 'string' && (p
 /**
  * A read that returned a value has certainly succeeded. So a word is odd if no such read has it, and it sets some
  * successful calls of a function apart from the others, or reports a failure.
- * @param marks those that `--columns` has for this field
+ * @param given the marks that `--columns` has for this field
  */
 function findOddWord(
   { name, atCompletion }: UnreadField,
   operations: OperationColumns,
-  marks: readonly OutcomeMark[],
+  given: readonly OutcomeMark[],
 ): UnknownError | undefined {
+  const isSuccessFlag = SUCCESS_NAME.test(
+    splitIntoWords(name)
+      .join('')
+      .replace(/^(?:is|was)/, ''),
+  );
+  const marks = isSuccessFlag ? [...given, { meaning: 'ok', field: name, word: 'true' } as const] : given;
   const calls = Array.from({ length: operations.length }, (_, position) => position).flatMap((position) => {
     const { f, key, outcome, result } = operations.at(position);
     const value = atCompletion[position] ?? null;
@@ -159,7 +163,7 @@ function findOddWord(
   });
   if (new Set(calls.map(({ word }) => word)).size > CODES_MAX)
     for (const call of calls) if (hasContent(call.value) || typeof call.value === 'number') call.word = '*';
-  // If the user has named the word for success, a blank proves nothing: reads may not use the field.
+  // If the word for success is known, a blank proves nothing: reads may not use the field.
   const hasOkMark = marks.some(({ meaning }) => meaning === 'ok');
   const proven = new Set(
     calls.flatMap(({ isProven, word }) => (isProven && !(hasOkMark && isBlankWord(word)) ? word : [])),

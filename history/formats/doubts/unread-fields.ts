@@ -54,7 +54,7 @@ export function findPositions(
  * The last word of a name that tells where or how a request ran. A name that is missing here is judged by its values.
  */
 const METADATA_WORD =
-  /^(?:node|host|hostname|server|replica|peer|leader|follower|endpoint|addr|address|conn|connection|port|dc|zone|region|session|user|thread|worker|consumer|producer|link|logger|lat|latency|duration|elapsed|rtt|uuid|nonce|trace|span|term|epoch|ballot|attempts?|tries|retry|retries|retried|redirects|redirected)(?:id)?$|^(?:request|req|rpc|op)id$/;
+  /^(?:node|host|hostname|server|replica|peer|leader|follower|endpoint|addr|address|conn|connection|port|dc|zone|region|session|user|thread|worker|consumer|producer|link|logger|lat|latency|duration|elapsed|rtt|uuid|nonce|trace|span|term|epoch|ballot|attempts?|tries|retry|retries|retried|redirects|redirected|redelivered)(?:id)?$|^(?:request|req|rpc|op)id$/;
 const SUFFIX = /^(?:id|name|count|number|no|[num]?s)$/;
 
 export const splitIntoWords = (name: string): string[] =>
@@ -69,6 +69,12 @@ function isMetadataName(name: string): boolean {
   if (/^(?:no|not|wrong|stale|lost|needs|should|must)$/.test(before)) return false;
   return [last, ...(SUFFIX.test(last) ? [before, before + last] : [])].some((word) => METADATA_WORD.test(word));
 }
+
+/** The last words of the names of ordinary columns. */
+const ORDINARY_NAME =
+  /^(?:id|seq|index|size|bytes|len|length|count|shard|partition|ttl|[num]s|debug|tag|label|level|(?:note|comment|remark)s?)$/;
+
+export const isOrdinaryName = (name: string): boolean => ORDINARY_NAME.test(splitIntoWords(name).at(-1) ?? '');
 
 const DATA_WORD =
   /^(?:ver(?:sion)?|rev(?:ision)?|etag|prev(?:ious)?|old|replaced|existed|deleted|removed|current|actual|expected|if)$/;

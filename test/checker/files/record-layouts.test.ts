@@ -65,6 +65,33 @@ it.each([
   ['ignore=limbo', 'violation', LATE, { limbo: [_, true] }],
   ['info=acked:null@put', 'pass', LATE, { acked: [true, _, true, true] }],
   ['info=result:dunno', 'pass', LATE, { result: ['ok', 'dunno', 'ok', 'ok'] }],
+  ['info=acked:false@put', 'pass', 'put a,put b,get a', { acked: [true, false, false] }],
+  ['info=message:request-timed-out', 'pass', LATE, { message: ['', 'request timed out', '', ''] }],
+  ['key=queue', 'pass', 'enqueue a,enqueue b,dequeue b,dequeue a', { key: [], queue: ['A', 'B', 'B', 'A'] }],
+  [
+    'key=door',
+    'pass',
+    'acquire,acquire,release,release',
+    { key: [], client: [0, 1, 0, 1], door: ['A', 'B', 'A', 'B'] },
+  ],
+  ['value=message', 'violation', 'enqueue,enqueue,dequeue', { message: ['a', 'b', 'b'] }],
+  [
+    'value=message,key=queue',
+    'violation',
+    'enqueue,enqueue,dequeue',
+    { key: [], queue: ['A', 'B', 'A'], message: ['a', 'b', 'b'] },
+  ],
+  [
+    'value=req.value,key=req.key',
+    'violation',
+    'put,put,put,get',
+    {
+      key: [],
+      req: [{ key: 'j', value: '0' }, { key: 'k', value: '1' }, { key: 'k', value: '2' }, { key: 'k' }],
+      response: [{}, {}, {}, { value: '1' }],
+    },
+  ],
+  ['start=t0,end=t1', 'violation', LATE, { call: [], return: [], t0: [0, 2, 4, 6], t1: [1, 3, 5, 7] }],
   ['info=troubles:list', 'pass', LATE, { troubles: [[], ['x'], [], []] }],
   ['info=rc:e4', 'pass', LATE, { rc: ['E0', 'E4', 'E0', 'E0'] }],
   ['info=code:503', 'pass', LATE, { code: [200, 503, 200, 200] }],
@@ -72,8 +99,8 @@ it.each([
   ['info=acks:0@put', 'pass', LATE, { acks: [3, 0, 2, 3] }],
   ['info=state:timeout', 'pass', 'get,put a,get,get a', { state: ['ok', 'timeout', 'ok', 'ok'] }],
   ['outcome=result', 'pass', 'put a,get a', { result: ['fine', 'fine'] }, 'ok=result:fine'],
-  ['result=out', 'pass', 'put a,get,put b,get', { id: [1, 2, 3, 4], out: [_, 'a', _, 'b'] }],
-  ['expected=before', 'pass', 'put a,cas b,get b', { id: [1, 2, 3], before: [_, 'a'] }],
+  ['result=out', 'pass', 'put a,get,put b,get', { out: [_, 'a', _, 'b'] }],
+  ['expected=before', 'pass', 'put a,cas b,get b', { before: [_, 'a'] }],
   ['process=none', 'pass', 'put a,get a', { client: [0, 0], return: [30, 40] }],
   ['refused=error:errversion', 'violation', SWAPS, { expected, error: [_, _, _, 'ErrVersion'] }],
   ['refused=clash:true', 'violation', SWAPS, { expected, clash: [_, false, _, true] }],
@@ -84,6 +111,17 @@ it.each([
   const text = linesOf(calls, more);
   expect(flagsIn(await check(text))).toContain(flag);
   expect(await check(text, { columns: [flag, ...further].join() })).toMatchObject({ outcome, error: null });
+});
+
+it('where several fields may hold the value, the refusal lists them and chooses none', async () => {
+  const checked = await check(linesOf('enqueue,enqueue,dequeue', { moki: ['x', 'x', 'x'], zubo: ['a', 'b', 'b'] }));
+  expect(checked.error).toContain('VALUE ("moki" or "zubo")');
+  expect(flagsIn(checked)).toEqual(['value=VALUE', 'value=none']);
+});
+
+it.each(['message_id', 'size', 'priority'])('%s is not taken for the key of a queue', async (name) => {
+  const text = linesOf('enqueue a,enqueue b,dequeue b,dequeue a', { key: [], [name]: [1, 2, 2, 1] });
+  expect((await check(text)).outcome).toBe('violation');
 });
 
 it('a mark settles its own word, and no other', async () => {
@@ -125,8 +163,10 @@ it.each([
   { commit: [1, 2, 0] },
   { sync: [true, true, false] },
   { replaced: ['', 'a'] },
+  { redelivered: [_, true] },
   { retried: [_, true] },
   { cached: [_, _, true] },
+  { msg: ['call done', 'call done', 'call done'] },
   { notes: [_, 'checked by hand'] },
 ])('%j changes no verdict, even among three records', async (more) => {
   expect((await check(linesOf('put a,put b,get a', more))).outcome).toBe('violation');

@@ -231,10 +231,7 @@ test('an object that wraps lists can be read in chunks, at any nesting depth', a
 
 test('the suggested --columns can be pasted, whatever characters the names contain', async () => {
   const text = table('client,op,key,"Value, sent ($)",start,end,"Value: seen"');
-  const findAdvice = async (options = {}) =>
-    /pass --columns "([^"$`]*)"/.exec(String(await readText(text, options).catch(String)))?.[1] ?? '';
-  const first = await findAdvice();
-  const columns = `${first},${await findAdvice({ columns: first })}`;
+  const [, columns = ''] = /pass --columns "([^"$`]*)"/.exec(String(await readText(text).catch(String))) ?? [];
   expect((await readText(text, { columns })).operations).toMatchObject([
     { value: 'one' },
     { value: 'two' },
