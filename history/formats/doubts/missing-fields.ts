@@ -69,7 +69,11 @@ export function requireNoMissingField(
   if (target !== undefined)
     throw new HistoryError(`no cas has a new value; if "${target.name}" holds it, return [expected, new] from a --map`);
   const open = gaps
-    .map(([role, problem, candidates]) => ({ role, problem, names: candidates.map(({ name }) => name) }))
+    .map(([role, problem, candidates]) => ({
+      role,
+      problem,
+      names: candidates.slice(0, CANDIDATES_MAX).map(({ name }) => name),
+    }))
     .filter(({ role, names }) => columns[role] === undefined && names.length > 0)
     // A field has one role, and a value's field also holds what reads return.
     .filter(({ names }, at, all) => all.findIndex((other) => String(other.names) === String(names)) === at);
@@ -86,13 +90,13 @@ interface Gap {
 /** One flag settles all gaps. Where several fields fit, the user chooses: a wrong one may pass a bad history. */
 function createGapsError(gaps: readonly Gap[]): HistoryError {
   const error = new HistoryError(gaps.map(({ problem }) => problem).join(', and '));
-  const guesses = gaps.map(({ role, names }) => {
-    const listed = names.slice(0, CANDIDATES_MAX).map((name) => `"${name}"`);
-    const field = names.length === 1 ? listed[0] : `${role.toUpperCase()} (${listed.join(' or ')})`;
-    return `${field} holds ${gaps.length === 1 ? 'it' : `the ${role}`}`;
-  });
-  const flag = gaps.map(({ role, names }) => [role, names.length === 1 ? String(names) : role.toUpperCase()] as const);
+  const guesses = gaps.map(
+    ({ role, names }) => `"${names.join('" or "')}" holds ${gaps.length === 1 ? 'it' : `the ${role}`}`,
+  );
+  const flag = gaps.map(({ role, names }) => [role, names.length === 1 ? String(names) : 'FIELD'] as const);
   addColumnsAdvice(error, `; if ${guesses.join(' and ')}, pass`, flag);
+  for (const { role, names } of gaps)
+    if (names.length > 1) error.advising(` (choose ${names.map((name) => `${role}=${name}`).join(' or ')})`, {});
   for (const { role } of gaps)
     addColumnsAdvice(error, `; if there is ${gaps.length === 1 ? 'none' : `no ${role}`}, pass`, [[role, 'none']]);
   return error;

@@ -115,8 +115,8 @@ it.each([
 
 it('where several fields may hold the value, the refusal lists them and chooses none', async () => {
   const checked = await check(linesOf('enqueue,enqueue,dequeue', { moki: ['x', 'x', 'x'], zubo: ['a', 'b', 'b'] }));
-  expect(checked.error).toContain('VALUE ("moki" or "zubo")');
-  expect(flagsIn(checked)).toEqual(['value=VALUE', 'value=none']);
+  expect(checked.error).toContain('choose value=moki or value=zubo');
+  expect(flagsIn(checked)).toEqual(['value=FIELD', 'value=none']);
 });
 
 it.each(['message_id', 'size', 'priority'])('%s is not taken for the key of a queue', async (name) => {
