@@ -41,7 +41,13 @@ export function listAssumptions(history: OperationColumns, verdict: Verdict, req
   const [first] = found;
   const isShared = first !== undefined && found.every((value) => sameJson(value, first));
   const flag = isShared ? `--initial ${quoteForPosixShell(JSON.stringify(first))}` : '--initial';
+  const isWeak =
+    verdict.isolation?.anomalies.some(({ name }) => name === 'premature-read') ??
+    verdict.promises?.expected.includes('linearizable') === false;
   return [
+    isWeak &&
+      has('from-the-future') &&
+      'all times are taken to come from one clock; if they do not, pass --columns time=none',
     describeChangedType(first, history) ??
       (culprits.size > 0 && isOpen('initial') && `the store is taken to start empty; if it did not, pass ${flag}`),
     has('nil-after-write') &&

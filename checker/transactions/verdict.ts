@@ -92,7 +92,7 @@ export const buildIsolationVerdict = (
   const isolation = { ...levels, expected, proved };
   /**
    * An expected level forbids an anomaly by name, or because its weaker bound implies the level that the anomaly
-   * violates. Every level forbids a read from the future.
+   * violates. A read from the future counts whatever is expected.
    */
   const isForbidden = ({ name, breaks }: IsolationAnomaly): boolean =>
     name === 'premature-read' ||

@@ -1,9 +1,12 @@
 /** On one clock, no model explains an answer by a call that began after that answer had arrived. */
 
+import { writeFileSync } from 'node:fs';
+import { join } from 'node:path';
 import { Readable } from 'node:stream';
 import * as fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { EXPECTATIONS, type Expectation, WEAK_CONSISTENCY_MODELS } from '../../checker/expectations.ts';
+import { checkFiles } from '../../checker/files/check-files.ts';
 import { checkHistory } from '../../checker/files/check-history.ts';
 import { judge } from '../../checker/judge.ts';
 import type { JudgeOptions } from '../../checker/judge-options.ts';
@@ -11,6 +14,7 @@ import { OFFERED_MODELS } from '../../checker/models/registry.ts';
 import { whyOptionsUnsupported } from '../../checker/models/settings.ts';
 import { readHistory } from '../../history/files/read-history.ts';
 import type { Json, Operation } from '../../history/operation.ts';
+import { scratchDirectory } from '../history/scratch.ts';
 import { seriesLength } from '../series-length.ts';
 import { type ClientMove, type ModelSubject, playMoves, SUBJECTS } from './played-histories.ts';
 
@@ -103,4 +107,24 @@ it.each<[Expectation, string, Json, Json]>([
   };
   expect(await outcomeOf(events)).toBe('pass');
   expect(await outcomeOf(events.map((event, time) => ({ ...event, time })))).toBe('violation');
+});
+
+it('a read from the future leaves the isolation levels as they are defined', async () => {
+  const history = inTurn([txn(0, ['r', 'x', 1]), txn(1, ['w', 'x', 1])]);
+  expect(await judge(history, { expect: ['serializable'] })).toMatchObject({
+    outcome: 'violation',
+    isolation: { strongest: 'strong-session-serializable', broken: ['strong-read-committed'] },
+  });
+});
+
+// biome-ignore format: a table
+it.each<[Expectation, Call[]]>([
+  ['serializable', [txn(0, ['r', 'x', 1]), txn(1, ['w', 'x', 1])]],
+  ['sequential', [[0, 'read', null, 1], [1, 'write', 1], [0, 'read', null, 1]]],
+])('operations from several clocks are %s with the flag that the violation names', async (level, calls) => {
+  const path = join(scratchDirectory(), 'history.ndjson');
+  writeFileSync(path, inTurn(calls).map((operation) => JSON.stringify(operation)).join('\n'));
+  const check = async (flags = {}) => (await checkFiles([path], { expect: [level], ...flags }).next()).value;
+  expect((await check()).verdict.reasons[0]).toContain('--columns time=none');
+  expect((await check({ columns: 'time=none' })).outcome).toBe('pass');
 });

@@ -10,7 +10,7 @@
  */
 
 import { type Anomaly, listNonCycleAnomalies } from './anomalies/anomalies.ts';
-import { type NonCycleAnomalies, WEAKEST_LEVEL_BROKEN_BY } from './anomalies/non-cycle.ts';
+import type { NonCycleAnomalies } from './anomalies/non-cycle.ts';
 import { findPrematureReads } from './anomalies/premature-reads.ts';
 import { makeSelfContained } from './anomalies/self-contained.ts';
 import { Budget } from './budget.ts';
@@ -92,6 +92,8 @@ export const checkIsolation = (history: TransactionHistory, options: CheckOption
     expect.every((expected) => isAtLeast(levelName(level, strength), expected)),
   );
   const verdicts = expect.map((level) => isHeld(level, brokenFromStrength, heldBelowStrength));
+  // The levels keep their definitions, which allow a premature read. But no store can give that answer.
+  const isRefuted = verdicts.includes(false) || nonCycleAnomalies.has('premature-read');
   const summary = summariseLevels(brokenFromStrength, heldBelowStrength);
   const nonCycleExamples = listNonCycleAnomalies(history, nonCycleAnomalies);
   let cycleExamples = collectCycleExamples(judgement, nonCycleExamples, summary.broken, expect);
@@ -108,7 +110,7 @@ export const checkIsolation = (history: TransactionHistory, options: CheckOption
     );
   }
   return {
-    valid: verdicts.includes(false) ? false : verdicts.includes('unknown') ? 'unknown' : true,
+    valid: isRefuted ? false : verdicts.includes('unknown') ? 'unknown' : true,
     ...summary,
     anomalies: [...nonCycleExamples, ...cycleExamples],
     certificate: modelToCertify === undefined ? null : judgement.certify(modelToCertify.level, modelToCertify.strength),
@@ -186,6 +188,6 @@ const minBounds = (a: LevelBounds, b: LevelBounds): LevelBounds =>
 
 const findLevelsBrokenBy = (nonCycleAnomalies: NonCycleAnomalies): LevelBounds => {
   const brokenFromStrength: Record<Level, StrengthBound> = { ...NO_LEVEL_BROKEN };
-  for (const name of nonCycleAnomalies.byName.keys()) brokenFromStrength[WEAKEST_LEVEL_BROKEN_BY[name]] = PLAIN;
+  for (const level of LEVELS) if (nonCycleAnomalies.breaks(level)) brokenFromStrength[level] = PLAIN;
   return brokenFromStrength;
 };

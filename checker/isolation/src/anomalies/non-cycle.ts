@@ -4,7 +4,7 @@
  */
 
 import type { Value } from '../history/history.ts';
-import { implies, type Level } from '../levels/levels.ts';
+import { isAtLeast, type Level, type LevelName } from '../levels/levels.ts';
 
 export type NonCycleAnomalyName =
   | 'garbage-read'
@@ -20,11 +20,11 @@ export type NonCycleAnomalyName =
   | 'lost-update';
 
 /** The weakest level that each anomaly breaks. */
-export const WEAKEST_LEVEL_BROKEN_BY: { readonly [name in NonCycleAnomalyName]: Level } = {
+export const WEAKEST_LEVEL_BROKEN_BY: { readonly [name in NonCycleAnomalyName]: LevelName } = {
   // A read returned a value that nobody wrote.
   'garbage-read': 'read-uncommitted',
   // A read returned a value whose writer began only after the reader had ended.
-  'premature-read': 'read-uncommitted',
+  'premature-read': 'strong-read-committed',
   // A list contains an element twice.
   'duplicate-elements': 'read-uncommitted',
   // Of two reads of a list, neither is a prefix of the other.
@@ -76,7 +76,7 @@ export class NonCycleAnomalies {
   }
 
   breaks(level: Level): boolean {
-    return [...this.byName.keys()].some((name) => implies(level, WEAKEST_LEVEL_BROKEN_BY[name]));
+    return [...this.byName.keys()].some((name) => isAtLeast(level, WEAKEST_LEVEL_BROKEN_BY[name]));
   }
 
   has(name: NonCycleAnomalyName): boolean {
