@@ -15,7 +15,7 @@ import { findPositions, hasContent, isOrdinaryName, splitIntoWords, type UnreadF
 const CANDIDATES_MAX = 8;
 /** Fields that vary between operations but hold no data. */
 const HARMLESS =
-  /^(?:node|host|server|session|user|thread|worker|link|level|logger|message|msg|debug|latency|duration|elapsed|uuid|traceid|consumer|producer|comment|note|remark|attempt|retr|status)/;
+  /^(?:node|host|server|session|user|thread|worker|link|level|logger|message|msg|debug|latency|duration|elapsed|uuid|traceid|consumer|producer|comment|note|remark|attempt|retr|status|type$)/;
 
 export const isHarmless = (name: string): boolean => HARMLESS.test(normaliseName(name));
 

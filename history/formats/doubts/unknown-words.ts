@@ -47,10 +47,14 @@ const CODES_MAX = 8;
 const ERRORS_MAX = 1000;
 /** These say that a call failed, but not how. */
 const GENERIC_ERROR = /^(?:error|fail|failed|failure|no|false|f|ok)$/i;
+/** A successful call is in doubt with such a text, even in a comment. */
+const NAMES_FAILURE = /timed?.?out|deadline|exception|\b(?:error|failed|failure)\b/i;
+const SUCCESS_CODES: readonly Json[] = [200, 201, 204];
 
 /** In a flag with one of these names, true is the word for success. */
 const SUCCESS_NAME = /^(?:ack|acked|acknowledged|applied|committed|confirmed|done|durable|persisted|stored|written)$/;
 
+const namesFailure = (value: Json = null): boolean => typeof value === 'string' && NAMES_FAILURE.test(value);
 const isConditional = hasRole('tries');
 const returnsData = hasRole('reads', 'takes', 'issues', 'asks');
 
@@ -112,7 +116,8 @@ export function requireNoUnknownWords(unread: UnreadData, { marks, ignored }: Co
     errors.find((error) => !failures.has(error.word) && !isIgnored(error.field)) ??
     fields
       .values()
-      .filter((field) => !isOrdinary(field))
+      .filter((field) => !isDataName(field.name) && !isRequestField(field))
+      .filter((field) => !isOrdinary(field) || field.atCompletion.some(namesFailure))
       .map((field) => findOddWord(field, operations, marksOf(field.name)))
       .find((found) => found !== undefined);
   if (doubt === undefined) return;
@@ -125,8 +130,7 @@ export function requireNoUnknownWords(unread: UnreadData, { marks, ignored }: Co
   throw addIgnoreAdvice(addMarkAdvice(new HistoryError(what, line), mark, ['info', answer]), field).in(file);
 }
 
-const isOrdinary = (field: UnreadField): boolean =>
-  isDataName(field.name) || isOrdinaryName(field.name) || field.atCompletion.some(isLabel) || isRequestField(field);
+const isOrdinary = ({ name, atCompletion }: UnreadField): boolean => isOrdinaryName(name) || atCompletion.some(isLabel);
 
 /** An object, a measurement, or the name of a machine or a request: "n2", "10.0.0.1:2379". Codes have capitals. */
 const isLabel = (value: Json = null): boolean =>
@@ -138,14 +142,15 @@ const reportsFailure = (value: Json): boolean => typeof value === 'string' && (p
 
 /**
  * A read that returned a value has certainly succeeded. So a word is odd if no such read has it, and it sets some
- * successful calls of a function apart from the others, or reports a failure.
+ * successful calls of a function apart from the others, or reports a failure. In an ordinary field, only the latter.
  * @param given the marks that `--columns` has for this field
  */
 function findOddWord(
-  { name, atCompletion }: UnreadField,
+  field: UnreadField,
   operations: OperationColumns,
   given: readonly OutcomeMark[],
 ): UnknownError | undefined {
+  const { name, atCompletion } = field;
   const isSuccessFlag = SUCCESS_NAME.test(
     splitIntoWords(name)
       .join('')
@@ -159,24 +164,31 @@ function findOddWord(
     const { meaning } = marks.find((mark) => isMarkOf(mark, word, standardFunctionName(f))) ?? {};
     if (outcome !== 'ok' || (meaning ?? 'ok') !== 'ok' || (isConditional(f) && result === false)) return [];
     const isProven = meaning === 'ok' || (returnsData(f) && hasContent(result));
-    return { field: name, value, word, f, position, isProven };
+    const mayBeRefusal = value === false && isConditional(f) && result === null && marks.length === 0;
+    return { field: name, value, word, f, position, isProven, mayBeRefusal };
   });
   if (new Set(calls.map(({ word }) => word)).size > CODES_MAX)
-    for (const call of calls) if (hasContent(call.value) || typeof call.value === 'number') call.word = '*';
+    for (const call of calls)
+      if ((hasContent(call.value) || typeof call.value === 'number') && !namesFailure(call.value)) call.word = '*';
   // If the word for success is known, a blank proves nothing: reads may not use the field.
   const hasOkMark = marks.some(({ meaning }) => meaning === 'ok');
   const proven = new Set(
     calls.flatMap(({ isProven, word }) => (isProven && !(hasOkMark && isBlankWord(word)) ? word : [])),
   );
+  const unproven = calls.filter(({ isProven, word }) => !isProven && !proven.has(word));
+  if (isOrdinary(field)) return unproven.find(({ value }) => namesFailure(value));
   for (const peers of Map.groupBy(calls, ({ f }) => f).values()) {
     const byWord = [...Map.groupBy(peers, ({ word }) => word)].sort(([, a], [, b]) => b.length - a.length);
     const shared = byWord.filter(([word]) => proven.has(word) && !isBlankWord(word));
     const [success] = shared[0] ?? byWord.find(([word]) => proven.has(word)) ?? byWord[0] ?? [];
-    const odd = peers.find(
-      ({ isProven, word, value }) => !isProven && !proven.has(word) && (word !== success || reportsFailure(value)),
+    const odd = unproven.find(
+      ({ f, word, value, mayBeRefusal }) =>
+        f === peers[0]?.f && (word !== success || (mayBeRefusal && byWord.length === 1) || reportsFailure(value)),
     );
-    // Numbers are codes only beside one of the usual codes of success.
-    const areCounts = peers.every(({ value }) => typeof value === 'number' && value !== 0 && value !== 200);
+    // Numbers are codes only beside 0, a negative one, or one of HTTP's for success.
+    const areCounts = peers.every(
+      ({ value }) => typeof value === 'number' && value > 0 && !SUCCESS_CODES.includes(value),
+    );
     if (odd !== undefined && shared.length < 2 && !areCounts) return odd;
   }
   return undefined;

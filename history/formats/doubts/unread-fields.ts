@@ -6,6 +6,8 @@
 import { OperationColumns } from '../../columns.ts';
 import { isRecord, type Json, type Operation } from '../../operation.ts';
 import type { RecordFields } from '../dialect/fields.ts';
+import * as FIELD from '../dialect/slots.ts';
+import { parseBoolean } from '../dialect/vocabulary.ts';
 import type { Location } from '../location.ts';
 import { matchesFieldName, visitNested } from './marks.ts';
 
@@ -72,7 +74,7 @@ function isMetadataName(name: string): boolean {
 
 /** The last words of the names of ordinary columns. */
 const ORDINARY_NAME =
-  /^(?:id|seq|index|size|bytes|len|length|count|shard|partition|ttl|[num]s|debug|tag|label|level|(?:note|comment|remark)s?)$/;
+  /^(?:id|seq|index|size|bytes|len|length|count|shard|partition|ttl|[num]s|debug|tag|label|level|msg|(?:message|note|comment|remark)s?)$/;
 
 export const isOrdinaryName = (name: string): boolean => ORDINARY_NAME.test(splitIntoWords(name).at(-1) ?? '');
 
@@ -143,6 +145,14 @@ export class UnreadFieldCollector {
       if (this.#keep(name, value, position, isInvocation, isCompletion) && isThorough && typeof value === 'object')
         this.#keepNested(name, value, position, isInvocation, isCompletion);
     }
+    if (!isThorough || !isCompletion) return;
+    // These fields are known, but only some of their words are read.
+    const { [FIELD.failed]: failed, [FIELD.message]: message, [FIELD.type]: type, [FIELD.f]: f } = fields.record;
+    if (typeof failed === 'string' && parseBoolean(failed) === undefined)
+      this.#keep(fields.nameOf(FIELD.failed), failed, position, isInvocation, true);
+    if (!isInvocation) return;
+    if (message !== undefined) this.#keep(fields.nameOf(FIELD.message), message, position, true, true);
+    if (type !== undefined && f !== undefined) this.#keep(fields.nameOf(FIELD.type), type, position, true, true);
   }
 
   #keepNested(name: string, object: Json, position: number, isInvocation: boolean, isCompletion: boolean): void {
