@@ -4,7 +4,7 @@
  */
 
 import { type History, listOperations } from '../../history/columns.ts';
-import type { ReadHistory } from '../../history/formats/file-history.ts';
+import type { ReadHistoryAs } from '../../history/formats/file-history.ts';
 import { formatNames } from '../../history/lists.ts';
 import type { FileTraits } from '../../history/notation.ts';
 import type { Json } from '../../history/operation.ts';
@@ -28,7 +28,7 @@ export function listUnjudgedParts({ unjudgedFields, splitTransactions }: FileTra
   ].flatMap((what) => (what ? because('partly-judged', { what }) : []));
 }
 
-export function listPassCaveats(history: ReadHistory<History>, { model }: Verdict, options: JudgeOptions): string[] {
+export function listPassCaveats(history: ReadHistoryAs<History>, { model }: Verdict, options: JudgeOptions): string[] {
   const { holds: dataType, finalReads } = modelTraits(model);
   // Without a hold time, only a lease's fencing tokens were checked.
   if (findBuiltInModel(model)?.acceptedOptions?.includes('holdMs') && options.holdMs === undefined)

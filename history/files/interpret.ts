@@ -8,7 +8,7 @@ import { createBuiltInRules, type RunRules } from '../conventions/built-in-rules
 import { parseColumns } from '../formats/dialect/columns.ts';
 import { isEventDialect } from '../formats/dialect/dialect.ts';
 import { requireNoUnknownWords } from '../formats/doubts/unknown-words.ts';
-import { listUnjudgedFields, type RawHistory, type ReadHistory } from '../formats/file-history.ts';
+import { listUnjudgedFields, type RawHistory, type ReadHistoryAs } from '../formats/file-history.ts';
 import { HistoryError, type ParserOptions } from '../formats/format.ts';
 import { LITERAL_RULES } from '../formats/literal.ts';
 import { FORMATS } from '../formats/registry.ts';
@@ -33,7 +33,7 @@ export function interpretHistory(
   raw: RawHistory,
   options: ParserOptions & { readonly format?: string; readonly model?: unknown; readonly expect?: readonly string[] },
   name?: string,
-): ReadHistory<OperationColumns> {
+): ReadHistoryAs<OperationColumns> {
   const { format: requestedFormat = 'auto', model, expect = [] } = options;
   const { reading: dialect } = raw;
   try {

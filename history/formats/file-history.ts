@@ -9,9 +9,9 @@ import { HistoryError } from './format.ts';
 import { formatLocation, type Location, toLine } from './location.ts';
 import type { ParseSummary } from './read-audit.ts';
 
-export interface ReadHistory<Operations = Operation[]> {
+export interface ReadHistory {
   /** All operations, in the order in which they began. */
-  readonly operations: Operations;
+  readonly operations: Operation[];
   /** The name of the format that was read. */
   readonly format: string;
   /** True for Knossos files: the registers' initial value is unspecified, and a `nil` read may mean "any value". */
@@ -36,6 +36,9 @@ export interface ReadHistory<Operations = Operation[]> {
 
 export type ParsedHistory = Omit<ReadHistory, 'format' | 'initialUnknown'>;
 
+/** The same with its operations in another form. */
+export type ReadHistoryAs<Operations> = Omit<ReadHistory, 'operations'> & { readonly operations: Operations };
+
 /** The kinds of answers that some convention is about. One that no record has is not looked for again. */
 export type AnswerKind = 'status' | 'blank' | 'missing key' | 'not-found word' | 'nil' | 'large float';
 
@@ -43,7 +46,7 @@ export type AnswerKind = 'status' | 'blank' | 'missing key' | 'not-found word' |
  * Operations as their files state them, before `interpretHistory`. `functions` maps the files' function names to the
  * standard ones. `unread` holds the fields that the reader did not understand.
  */
-export type RawHistory = Omit<ReadHistory<OperationColumns>, 'initialUnknown'> & {
+export type RawHistory = Omit<ReadHistoryAs<OperationColumns>, 'initialUnknown'> & {
   readonly functions: ReadonlyMap<string, string>;
   readonly unread?: UnreadData | undefined;
   readonly answers?: ReadonlySet<AnswerKind> | undefined;
