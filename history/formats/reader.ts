@@ -120,7 +120,7 @@ export class HistoryReader implements RecordSink {
     audit.used++;
     audit.noteColumns(fields);
     const isFromUnknownTool = this.#errors !== null;
-    if (fields.plan.unknown.length > 0)
+    if (isFromUnknownTool || fields.plan.unknown.length > 0)
       this.#unread.observe(fields, position, position === countBefore, isCompletion, isFromUnknownTool);
     if (kind !== 'operation' && fields.record[FIELD.time] === undefined)
       this.#unreadTimes.observe(fields, position, !isCompletion);

@@ -74,7 +74,7 @@ function isMetadataName(name: string): boolean {
 
 /** The last words of the names of ordinary columns. */
 const ORDINARY_NAME =
-  /^(?:id|seq|index|size|bytes|len|length|count|shard|partition|ttl|[num]s|debug|tag|label|level|msg|(?:message|note|comment|remark)s?)$/;
+  /^(?:id|seq|index|size|bytes|len|length|count|shard|partition|ttl|[num]s|debug|tag|label|level|(?:note|comment|remark)s?)$/;
 
 export const isOrdinaryName = (name: string): boolean => ORDINARY_NAME.test(splitIntoWords(name).at(-1) ?? '');
 
@@ -147,12 +147,11 @@ export class UnreadFieldCollector {
     }
     if (!isThorough || !isCompletion) return;
     // These fields are known, but only some of their words are read.
-    const { [FIELD.failed]: failed, [FIELD.message]: message, [FIELD.type]: type, [FIELD.f]: f } = fields.record;
+    const { [FIELD.failed]: failed, [FIELD.type]: type, [FIELD.f]: f } = fields.record;
     if (typeof failed === 'string' && parseBoolean(failed) === undefined)
       this.#keep(fields.nameOf(FIELD.failed), failed, position, isInvocation, true);
-    if (!isInvocation) return;
-    if (message !== undefined) this.#keep(fields.nameOf(FIELD.message), message, position, true, true);
-    if (type !== undefined && f !== undefined) this.#keep(fields.nameOf(FIELD.type), type, position, true, true);
+    if (isInvocation && type !== undefined && f !== undefined)
+      this.#keep(fields.nameOf(FIELD.type), type, position, true, true);
   }
 
   #keepNested(name: string, object: Json, position: number, isInvocation: boolean, isCompletion: boolean): void {
