@@ -5,15 +5,10 @@
  * is still a violation.
  */
 
+import type { History } from '../history/columns.ts';
 import type { Operation } from '../history/operation.ts';
 import { because, buildVerdictReasons, type Reason, reasonsOf } from '../history/reasons/reason.ts';
-import {
-  createOperationError,
-  type FormWithSuggestion,
-  ModelError,
-  type NamedModel,
-  shortJson,
-} from './models/history-model.ts';
+import { createOperationError, ModelError, type NamedModel, shortJson } from './models/history-model.ts';
 import { countHistory } from './statistics.ts';
 import type { Verdict } from './verdict.ts';
 
@@ -21,16 +16,15 @@ import type { Verdict } from './verdict.ts';
 export class MalformedAnswer extends ModelError {
   readonly reason: Reason;
 
-  constructor(operation: Operation, expected: string | FormWithSuggestion, count: number) {
+  constructor(operation: Operation, expected: string, count: number) {
     const { f, index, result } = operation;
-    const { text, model } = typeof expected === 'string' ? { text: expected, model: undefined } : expected;
     const { message } = createOperationError(
       operation,
       `answered ${result === null ? 'nothing' : shortJson(result)}`,
-      text,
+      expected,
     );
     const reason = because('answer-malformed', { name: f, first: message, count });
-    super(reason.text, index, model);
+    super(reason.text, index);
     this.reason = reason;
   }
 }
@@ -72,7 +66,7 @@ export const wasMalformed = (operation: Operation): boolean => 'wasMalformed' in
 export function accountForMalformed(
   verdict: Verdict,
   malformed: MalformedAnswer | null,
-  recorded: readonly Operation[],
+  recorded: History,
 ): Verdict | MalformedAnswer {
   if (malformed === null) return verdict;
   if (verdict.outcome !== 'violation') return malformed;

@@ -30,14 +30,16 @@ export interface CheckedFile {
   readonly notes: readonly string[];
   /** An error message that includes the file name; null if the file is readable and well-formed for its model. */
   readonly error: string | null;
-  /** If the model refused the history: `error` without the file name, and the model that it recommends. */
-  readonly refusal?: { readonly problem: string; readonly suggestedModel: string | undefined };
+  /** If the model refused the history: `error` without the file name. */
+  readonly refusal?: { readonly problem: string };
   /** For a refused file: the source of a `map` with the file's own fields, to start from. */
   readonly starterMap?: string;
   /** Null if the file could not be judged. */
   readonly verdict: Verdict | null;
-  /** The operations, kept so that a report can show them. */
+  /** The operations, kept so that a report can show them. They are built at the first use. */
   readonly operations: readonly Operation[];
+  /** Enough of them to describe a violation. */
+  readonly listSuspects?: () => readonly Operation[];
   readonly notation?: Notation;
   /** What the reader understood of the file, even if it then refused it. */
   readonly reading?: ParseSummary;

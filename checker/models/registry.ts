@@ -16,11 +16,13 @@ import { type Json, KEY_ABSENT_ERROR, type Operation } from '../../history/opera
 import {
   CAS_REGISTER,
   collectFunctionNames,
+  isRead,
   isReadOnly,
   KV,
   PUT_IF_VERSION,
   REGISTER,
 } from '../../history/operation-names.ts';
+import type { Expectation } from '../expectations.ts';
 import { findRefusedCas, findRegisterAnomalies } from '../explain/registers.ts';
 import { findTextAnomalies } from '../explain/texts.ts';
 import { classifyTransactionCore } from '../explain/transactions.ts';
@@ -40,7 +42,6 @@ import {
   type HistoryModel,
   ModelError,
   type NamedModel,
-  NIL_AS_UNKNOWN,
   partitionByKey,
   shortJson,
   stripColon,
@@ -80,12 +81,12 @@ const registerModel: HistoryModel = {
   traits: { ...TOTAL_ORDER_TRAITS, holds: 'value', readBack: 'value' },
   reads: { read: ANSWER, write: ARGUMENT },
   expectedForm: acceptAnyForm,
-  alternatives: [NIL_AS_UNKNOWN],
   explainers: { scanners: [findRegisterAnomalies] },
   functions: REGISTER,
   acceptedOptions: ['initial', 'nilReads', 'sessions'],
   initial: null,
   byKey: true,
+  hasRegisters: true,
   createStateMachine: (initial) => partitionByKey(register({ initial })),
   translate(operation) {
     const { f, key, result, outcome } = operation;
@@ -142,6 +143,7 @@ const kvModel: HistoryModel = {
   acceptedOptions: ['initial', 'nilReads', 'sessions'],
   initial: null,
   byKey: false,
+  hasRegisters: true,
   createStateMachine: (initial) => partitionByKey(kv({ initial }), storeNameOf),
   validateHistory(operations) {
     requireNotListAppend(operations);
@@ -232,6 +234,10 @@ export const findBuiltInModel = (model: string | UserModel): NamedModel | undefi
 export const modelTraits = (model: string | UserModel): ModelTraits =>
   findBuiltInModel(model)?.traits ?? UNKNOWN_TRAITS;
 
+/** A queue that promises only to deliver at least once is judged as a total queue. */
+export const chooseModelFor = (name: string, expect: readonly Expectation[] = []): string =>
+  expect.includes('at-least-once') && modelTraits(name).holds === 'queue' ? totalQueueModel.name : name;
+
 export const isBuiltInModel = (name: string): boolean => name === 'auto' || MODEL_NAMES.includes(name);
 
 /** A user's model or judge under its name, or as "your counter" if a built-in model has that name. */
@@ -243,6 +249,7 @@ export function createUserModel(name: string, definition: UserModel['own']): Use
 export function resolveModel(
   requested: string | UserModel,
   operations: readonly Operation[] = [],
+  expect: readonly Expectation[] = [],
 ): HistoryModel | WholeModel {
   if (typeof requested !== 'string') return adaptUserModel(requested, operations);
   const name = BY_NAME.get(requested)?.name ?? requested;
@@ -250,6 +257,7 @@ export function resolveModel(
     name === 'auto'
       ? detectModel(operations)
       : (WHOLE_MODELS.find((whole) => whole.name === name) ?? findLinearizableModel(name));
+  if (chooseModelFor(model.name, expect) !== model.name) return resolveModel(totalQueueModel.name);
   return 'judge' in model ? model : (model.specialiseFor?.(useModelNames(model, operations)) ?? model);
 }
 
@@ -268,10 +276,11 @@ function detectModel(operations: readonly Operation[]): HistoryModel | WholeMode
   const recognised = WHOLE_MODELS.find((model) => model.recognises?.(operations));
   if (recognised !== undefined) return recognised;
   const used = [...collectFunctionNames(operations)];
+  // Maps and lists may be registers, sets, counters or accounts.
+  if (used.every(isRead) && operations.some(({ result }) => typeof result === 'object' && result !== null))
+    throw new ModelError('reads alone do not show what the store holds: name its model, as in --model bank');
   const candidates = LINEARIZABLE_MODELS.filter((model) => used.every((f) => supportsFunction(model, f)));
-  const fitting =
-    candidates.find((model) => model.recognises?.(operations) ?? true) ??
-    detectDespiteMalformed(candidates, operations);
+  const fitting = candidates.find((model) => model.recognises?.(operations) ?? true);
   if (fitting !== undefined) return fitting;
   const knowing = [...LINEARIZABLE_MODELS, ...WHOLE_MODELS].find((model) => used.every((f) => findModelName(model, f)));
   if (candidates.length === 0 && knowing !== undefined) {
@@ -282,20 +291,6 @@ function detectModel(operations: readonly Operation[]): HistoryModel | WholeMode
   if (error !== null) throw error;
   const unsupported = operations.find(({ f }) => !OFFERED_MODELS.some((model) => findModelName(model, f)));
   throw new ModelError(describeUnknownFunctions(used), unsupported?.index ?? null);
-}
-
-/** The model that recognises the well-formed answers, if over twice as many answers fit it as fit any other. */
-function detectDespiteMalformed(
-  models: readonly HistoryModel[],
-  operations: readonly Operation[],
-): HistoryModel | undefined {
-  const candidates = models.flatMap((model) => {
-    const { wellFormed } = separateMalformed(model, operations);
-    const fitting = wellFormed.filter(({ f, outcome, result }) => isReadOnly(f) && outcome === 'ok' && result !== null);
-    return model.recognises?.(wellFormed) ? [{ model, fitting: fitting.length }] : [];
-  });
-  const [best, runnerUp] = candidates.sort((a, b) => b.fitting - a.fitting);
-  return best !== undefined && best.fitting > 2 * (runnerUp?.fitting ?? 0) ? best.model : undefined;
 }
 
 /** The maximum number of functions listed in the error when no model fits. */
@@ -332,7 +327,10 @@ function combineModelErrors(models: readonly HistoryModel[], operations: readonl
   const first = errors[0];
   if (first === undefined) return null;
   const details = errors.map(({ model, error }) => `by the model ${model}, ${error.message}`).join('; ');
-  return new ModelError(`no model can judge this history: ${details}`, first.error.operation);
+  return new ModelError(
+    `no model can judge this history: ${details}; to judge the other answers, name one with --model`,
+    first.error.operation,
+  );
 }
 
 function findFirstError(model: HistoryModel, operations: readonly Operation[]): ModelError | null {

@@ -30,7 +30,8 @@ export const createExpectOption = (): Option =>
   new Option(
     '--expect <level>',
     'consistency model required to pass. For transactions, an isolation level such as read-committed; ' +
-      'for registers, sequential-across-keys, sequential (per key), read-your-writes or monotonic-reads ' +
+      'for registers, sequential-across-keys, sequential (per key), read-your-writes or monotonic-reads; ' +
+      'for a queue, at-least-once ' +
       `(default: as in ${CONFIG_FILE} unless --model names a built-in model; else strict-serializable or linearizable)`,
   ).argParser(joinRepeatedFlag);
 
@@ -71,6 +72,14 @@ export const needsProject = (flags: JudgeFlags): boolean =>
   hasConfigFile(flags) ||
   flags.workload !== undefined ||
   (isFileName(flags.model ?? '') && flags.loadedModel === undefined);
+
+/** Undefined unless `--model` names a file, and nothing else needs the project. */
+export async function loadModelWithoutProject(flags: JudgeFlags): Promise<UserModel | undefined> {
+  const { model = '', ...others } = flags;
+  if (!isFileName(model) || needsProject(others)) return undefined;
+  const { loadPlainModel } = await import('../../trial/imported/plain-model.ts');
+  return (await loadPlainModel(model)) ?? undefined;
+}
 
 /**
  * The project's code is imported only when needed: that loads every system and schema, which takes longer than most

@@ -8,9 +8,9 @@ import { recordedEndOf } from '../declarations/keys-and-values.ts';
 import { isWatch } from '../declarations/watches.ts';
 import type { HistoryBuilder } from '../formats/builder/builder.ts';
 import { addColumnsAdvice } from '../formats/dialect/columns.ts';
-import { FIELD, guessField } from '../formats/dialect/field-names.ts';
-import { findPositions, hasContent } from '../formats/doubts/doubt.ts';
-import { splitIntoWords, type UnreadField } from '../formats/doubts/unread-fields.ts';
+import { guessField } from '../formats/dialect/field-names.ts';
+import * as FIELD from '../formats/dialect/slots.ts';
+import { findPositions, hasContent, splitIntoWords, type UnreadField } from '../formats/doubts/unread-fields.ts';
 import { HistoryError } from '../formats/format.ts';
 import type { Json, MutableOperation, Operation } from '../operation.ts';
 
@@ -28,8 +28,8 @@ export const isBoundName = (name: string): boolean => BOUND_NAME.test(splitIntoW
 
 /** Changes the operations in place, and marks the field of the limit as adopted. Throws HistoryError. */
 export function adoptRangeFields(fields: readonly UnreadField[], builder: HistoryBuilder): void {
-  const { operations } = builder;
   if (fields.length === 0 || [...builder.functions.values()].every((f) => !hasRange({ f, value: [null] }))) return;
+  const operations = builder.history.objects;
   const calls = findPositions(operations, hasRange);
   for (const field of fields) {
     const valueAt = (at: number): Json => field.atInvocation[at] ?? field.atCompletion[at] ?? null;

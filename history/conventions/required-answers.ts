@@ -3,9 +3,10 @@
  * expect of them.
  */
 
+import type { OperationColumns } from '../columns.ts';
 import { declaresRole } from '../declarations/questions.ts';
 import type { RawHistory } from '../formats/file-history.ts';
-import { endTimeOf, type Json, type Operation } from '../operation.ts';
+import type { Json } from '../operation.ts';
 import { isRead } from '../operation-names.ts';
 
 const answersByRole = declaresRole('asks', 'issues');
@@ -31,19 +32,19 @@ export function resolveEchoes({ echoes, operations, functions, reading }: RawHis
       echoes.takeAsAnswers(f);
       return calls.length > 1 ? `${fact}, which is taken as its answer` : [];
     }
-    return ACCUMULATING.includes(f) && !showsAccumulation(operations, calls)
+    return ACCUMULATING.includes(f) && !showsAccumulation(operations)
       ? `${fact}, so it is taken to have no answer; if these are answers, put them in a field "result"`
       : [];
   });
 }
 
-/** Whether a read after one of the calls found more than any single argument, which these calls never answered. */
-function showsAccumulation(operations: readonly Operation[], calls: readonly Operation[]): boolean {
-  const firstEnds = new Map<Operation['key'], number>();
-  for (const call of calls) firstEnds.set(call.key, Math.min(endTimeOf(call), firstEnds.get(call.key) ?? Infinity));
-  const args = new Set<Json>(operations.map(({ value }) => value));
-  return operations.some(
-    ({ f, key, outcome, result, invokedAt }) =>
-      isRead(f) && outcome === 'ok' && result && !args.has(result) && invokedAt > (firstEnds.get(key) ?? Infinity),
-  );
+/** Whether some read found more than a single argument. In most histories, one of the first reads does. */
+function showsAccumulation(operations: OperationColumns): boolean {
+  const args = new Set<Json>();
+  for (let position = 0; position < operations.length; position++) {
+    const { f, value, result } = operations.at(position);
+    args.add(value);
+    if (isRead(f) && result && !args.has(result)) return true;
+  }
+  return false;
 }

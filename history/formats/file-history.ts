@@ -1,5 +1,6 @@
 /** A history that was read from files, and the locations (file and line) of its operations. */
 
+import type { OperationColumns } from '../columns.ts';
 import type { Notation } from '../notation.ts';
 import type { Json, MutableOperation, Operation } from '../operation.ts';
 import type { UnreadData } from './doubts/unread-fields.ts';
@@ -35,13 +36,20 @@ export interface ReadHistory {
 
 export type ParsedHistory = Omit<ReadHistory, 'format' | 'initialUnknown'>;
 
+/** The same with its operations in another form. */
+export type ReadHistoryAs<Operations> = Omit<ReadHistory, 'operations'> & { readonly operations: Operations };
+
+/** The kinds of answers that some convention is about. One that no record has is not looked for again. */
+export type AnswerKind = 'status' | 'blank' | 'missing key' | 'not-found word' | 'nil' | 'large float';
+
 /**
  * Operations as their files state them, before `interpretHistory`. `functions` maps the files' function names to the
  * standard ones. `unread` holds the fields that the reader did not understand.
  */
-export type RawHistory = Omit<ReadHistory, 'initialUnknown'> & {
+export type RawHistory = Omit<ReadHistoryAs<OperationColumns>, 'initialUnknown'> & {
   readonly functions: ReadonlyMap<string, string>;
   readonly unread?: UnreadData | undefined;
+  readonly answers?: ReadonlySet<AnswerKind> | undefined;
   /** These two hold what was taken for no answer, which another file of the run may correct. */
   readonly echoes?: Echoes;
   readonly clearedBlanks?: ReadonlyMap<Json, readonly MutableOperation[]>;

@@ -17,7 +17,7 @@ export class HistoryError extends Error {
   readonly problem: string;
   /** The message without its line. */
   what: string;
-  advice: readonly Advice[] = [];
+  readonly advice: Advice[] = [];
 
   constructor(message: string, location: Location | null = null) {
     super(location === null ? message : `${formatLocation(location)}: ${message}`);
@@ -26,9 +26,11 @@ export class HistoryError extends Error {
     this.problem = this.what = message;
   }
 
-  /** Adds advice to the message. `ordeal check` tries it on the file before printing it. */
+  /** Continues the message with a remedy. */
   advising(text: string, flags: ParserOptions): this {
-    setAdvice(this, [...this.advice, { text, flags }]);
+    this.advice.push({ text, flags });
+    this.what += text;
+    this.message += text;
     return this;
   }
 
@@ -37,14 +39,6 @@ export class HistoryError extends Error {
     if (file !== undefined) this.message = `${file}: ${this.message}`;
     return this;
   }
-}
-
-/** Replaces an error's advice, in its message too. */
-export function setAdvice(error: HistoryError, advice: readonly Advice[]): void {
-  const prefix = error.message.slice(0, -error.what.length);
-  error.advice = advice;
-  error.what = error.problem + advice.map(({ text }) => text).join('');
-  error.message = prefix + error.what;
 }
 
 export const EXPECTED_EVENT = 'expected an event like {:process 0, :type :invoke, :f :read, :value nil}';

@@ -7,6 +7,7 @@
  * to be outcomes, as in `--columns info=gave_up:true`. If the user gave a map, `map/` first rewrites each record.
  */
 
+import { OperationColumns } from '../columns.ts';
 import type { Json, MutableOperation } from '../operation.ts';
 import type { HistoryBuilder } from './builder/builder.ts';
 import { EventsBuilder } from './builder/events.ts';
@@ -17,14 +18,14 @@ import { UnreadTimes } from './builder/time/unread-times.ts';
 import { WholeOperationsBuilder } from './builder/whole-operations.ts';
 import { type ColumnsFlag, describeMissingColumn, parseColumns, requireColumnsPresent } from './dialect/columns.ts';
 import { DialectDetector, describeDialect, isEventDialect } from './dialect/dialect.ts';
-import { FIELD, FieldNames } from './dialect/field-names.ts';
+import { FieldNames, slotOfField } from './dialect/field-names.ts';
 import { RecordFields } from './dialect/fields.ts';
 import { classifyRecord, type RecordKind } from './dialect/record-kind.ts';
-import { requireNoEssentialFieldIgnored } from './dialect/unknown-fields.ts';
-import { FailureCollector } from './doubts/failures.ts';
+import * as FIELD from './dialect/slots.ts';
 import { MarkFinder } from './doubts/mark-finder.ts';
 import { matchesFieldName, NO_WORD } from './doubts/marks.ts';
-import { UnknownOutcomes } from './doubts/unknown-outcomes.ts';
+import { requireNoMissingField } from './doubts/missing-fields.ts';
+import { UnknownErrors } from './doubts/unknown-words.ts';
 import { UnreadFieldCollector } from './doubts/unread-fields.ts';
 import type { RawHistory } from './file-history.ts';
 import { HistoryError, type ParserOptions } from './format.ts';
@@ -35,7 +36,12 @@ import { DocumentParser } from './syntax/document.ts';
 import type { RecordLayout, RecordSink, RecordValues } from './syntax/record.ts';
 import type { ValueRules } from './value-rules.ts';
 
-export const EMPTY_HISTORY = { operations: [], notes: [], functions: new Map(), lineOf: () => null };
+export const EMPTY_HISTORY = {
+  operations: new OperationColumns(),
+  notes: [],
+  functions: new Map(),
+  lineOf: () => null,
+};
 const NEMESIS = 'events of the nemesis';
 /** Below this many transactions, packing their steps saves nothing worth the time. */
 const PACKING_THRESHOLD = 2000;
@@ -55,11 +61,10 @@ export class HistoryReader implements RecordSink {
   readonly #fields: RecordFields;
   readonly #audit: ReadAudit;
   readonly #unread: UnreadFieldCollector;
-  readonly #unknownOutcomes = new UnknownOutcomes();
   /** Null for the files of Jepsen, etcd and Ordeal, whose outcomes we know. */
-  #failures: FailureCollector | null = null;
+  #errors: UnknownErrors | null = null;
   /** Failures that the user's marks turn into results: false for a refused cas, null for an empty dequeue. */
-  readonly #declaredResults = new Map<MutableOperation, false | null>();
+  readonly #declaredResults = new Map<number, false | null>();
   readonly #mapper: RecordMapper | null;
   readonly #unreadTimes = new UnreadTimes();
   readonly #packed = new PackedSteps();
@@ -78,8 +83,8 @@ export class HistoryReader implements RecordSink {
     const { columns, marks, ignored } = this.#columnsFlag;
     this.#marks = marks.length === 0 ? null : new MarkFinder(marks);
     this.#audit = new ReadAudit((name) => marks.some(({ field }) => matchesFieldName(name, field)));
-    this.#unread = new UnreadFieldCollector(ignored);
     this.#names = new FieldNames(columns, options.map !== undefined);
+    this.#unread = new UnreadFieldCollector([...ignored, ...this.#names.paths.map(({ name }) => name)]);
     this.#fields = new RecordFields(this.#names, rules.createReplyDetector);
     this.#detector = new DialectDetector(options.tuples, rules.weighShape);
     this.#mapper = options.map === undefined ? null : new RecordMapper(options.map, this, this.#audit);
@@ -97,7 +102,7 @@ export class HistoryReader implements RecordSink {
     else {
       this.#isEventFile ||= !this.hasRecords && kind !== 'operation';
       this.hasRecords = true;
-      this.#checkerSettings ??= fields.record[FIELD['ordeal/judging']] ?? null;
+      this.#checkerSettings ??= fields.record[slotOfField('ordeal/judging')] ?? null;
       this.#audit.noteColumns(fields);
       this.#buffered.push([layout, values.slice(0, layout.names.length), line]);
       if (this.#detector.observe(layout, fields, kind)) this.#startBuilding();
@@ -105,28 +110,27 @@ export class HistoryReader implements RecordSink {
   }
 
   #build(builder: HistoryBuilder, kind: RecordKind): void {
-    const { fields, operations, audit } = builder;
-    const countBefore = operations.length;
+    const { fields, history, audit } = builder;
+    const countBefore = history.length;
     const isCompletion = kind !== 'invoke';
     const meaning = isCompletion ? this.#marks?.findMeaning(fields) : undefined;
     fields.declaredOutcome = meaning === 'refused' ? 'fail' : meaning;
-    const position = builder.add(kind);
-    // The builder ignored the record.
-    if (position < 0) return;
+    if (!builder.add(kind)) return;
+    const { position, current: operation } = builder;
     audit.used++;
     audit.noteColumns(fields);
-    const beginsOperation = position === countBefore;
-    const isFromUnknownTool = this.#failures !== null;
-    this.#unread.observe(fields, position, beginsOperation, isCompletion, isFromUnknownTool);
+    const isFromUnknownTool = this.#errors !== null;
+    if (isFromUnknownTool || fields.plan.unknown.length > 0)
+      this.#unread.observe(fields, position, position === countBefore, isCompletion, isFromUnknownTool);
     if (kind !== 'operation' && fields.record[FIELD.time] === undefined)
       this.#unreadTimes.observe(fields, position, !isCompletion);
     if (!isCompletion) return;
-    const operation = operations[position] as MutableOperation;
     if ((meaning === 'refused' || meaning === 'absent') && builder.calls.isMarkAnswer(meaning, operation.f))
-      this.#declaredResults.set(operation, meaning === 'refused' ? false : null);
-    this.#failures?.observe(fields, position, operation);
-    if (position < PACKING_THRESHOLD || this.#options.onlyVerdict !== true) return;
-    if (builder.calls.isSettled(operation)) operations[position] = this.#packed.pack(operation);
+      this.#declaredResults.set(position, meaning === 'refused' ? false : null);
+    if (operation.outcome !== 'ok') this.#errors?.observe(fields, position, operation);
+    const mayPack = position >= PACKING_THRESHOLD && this.#options.onlyVerdict === true;
+    if (mayPack && builder.calls.isSettled(operation)) history.objects[position] = this.#packed.pack(operation);
+    else history.set(position, operation);
   }
 
   #startBuilding(): void {
@@ -141,10 +145,8 @@ export class HistoryReader implements RecordSink {
     const [firstLayout] = this.#buffered[0] ?? [];
     const isJepsenFile =
       formatOf(dialect, false).startsWith('jepsen') && dialect.syntax !== 'name=value' && !firstLayout?.isJson;
-    if (dialect.records === 'operations' || (BuilderClass === EventsBuilder && !isJepsenFile)) {
-      this.#failures = new FailureCollector();
-      this.#fields.onUnknownOutcome = (...seen) => this.#unknownOutcomes.observe(this.#fields, ...seen);
-    }
+    if (dialect.records === 'operations' || (BuilderClass === EventsBuilder && !isJepsenFile))
+      this.#errors = new UnknownErrors();
     for (const record of this.#buffered.splice(0)) this.add(...record);
   }
 
@@ -175,6 +177,7 @@ export class HistoryReader implements RecordSink {
     this.#startBuilding();
     const builder = this.#builder;
     const audit = this.#audit;
+    builder?.storeOpenOperations();
     if (builder !== null) this.#adoptFields(builder);
     const parseSummary = this.parseSummary;
     const { missing } = this.#names;
@@ -188,7 +191,7 @@ export class HistoryReader implements RecordSink {
     if (document.isTable && missing.length > 0)
       throw new HistoryError(`--columns names ${missing.join(', ')}, but the table has no such column`);
     requireColumnsPresent(this.#columnsFlag.columns, (name) => missing.includes(name), this.#options.join === true);
-    if ((audit.ignored.get(INVOCATIONS_WITHOUT_PROCESS)?.count ?? 0) > builder.operations.length)
+    if ((audit.ignored.get(INVOCATIONS_WITHOUT_PROCESS)?.count ?? 0) > builder.history.length)
       throw new HistoryError('some invocations have neither a :process nor a completion');
     const marksWithoutField = this.#marks?.missing ?? [];
     // A mark on the word "null" also matches a missing field, so with a misspelt field name it would match every
@@ -197,15 +200,16 @@ export class HistoryReader implements RecordSink {
     if (misspelt !== undefined) throw new HistoryError(describeMissingColumn(misspelt.field));
     if (this.#columnsFlag.columns.time === undefined) this.#unreadTimes.requireNone(this.#columnsFlag.ignored);
     const parsed = finishHistory(builder, parseSummary);
-    this.#unknownOutcomes.requireNone(builder.operations);
-    const mayBeClient = parseSummary.fields.process ? [] : parseSummary.ignoredFields;
     const known = Object.values(parseSummary.fields).flat();
     const undeclared = this.#unread.fields.filter(({ name }) => !audit.isMarked(name) && !known.includes(name));
-    requireNoEssentialFieldIgnored(undeclared, builder.operations, this.#columnsFlag.columns, mayBeClient);
-    const failures = this.#failures?.summarise(builder.operations, parseSummary.fields.result?.[0]);
-    const unread = failures && { ...failures, fields: this.#unread.fields, locationAt: createLocator(builder) };
-    for (const [operation, result] of this.#declaredResults)
+    requireNoMissingField(undeclared, builder.history, this.#columnsFlag.columns);
+    const errors = this.#errors?.found.values().toArray();
+    const operations = builder.history;
+    const unread = errors && { operations, errors, fields: this.#unread.fields, locationAt: createLocator(builder) };
+    for (const [position, result] of this.#declaredResults) {
+      const operation = operations.objects[position] as MutableOperation;
       if (operation.completedAt !== null) Object.assign(operation, { outcome: 'ok', result });
+    }
     const absentFieldNames = new Set([...missing, ...marksWithoutField.map(({ field }) => field)]);
     parsed.notes.push(
       ...describeDialect(parseSummary, this.#options.tuples),
@@ -220,6 +224,7 @@ export class HistoryReader implements RecordSink {
       format,
       reading: parseSummary,
       unread,
+      answers: builder.calls.answers,
       missingColumns: missing,
       ...(checkerSettings !== null && { judging: checkerSettings }),
     };

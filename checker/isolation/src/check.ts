@@ -10,7 +10,8 @@
  */
 
 import { type Anomaly, listNonCycleAnomalies } from './anomalies/anomalies.ts';
-import { type NonCycleAnomalies, WEAKEST_LEVEL_BROKEN_BY } from './anomalies/non-cycle.ts';
+import type { NonCycleAnomalies } from './anomalies/non-cycle.ts';
+import { findPrematureReads } from './anomalies/premature-reads.ts';
 import { makeSelfContained } from './anomalies/self-contained.ts';
 import { Budget } from './budget.ts';
 import { CERTIFIABLE_LEVELS, type Certificate } from './certificate/certificate.ts';
@@ -45,6 +46,8 @@ export interface CheckOptions {
   readonly expect?: readonly LevelName[];
   /** Further levels to decide with the same effort. They do not affect `valid`. */
   readonly alsoDecide?: readonly LevelName[];
+  /** The events come from one clock, so a read from a transaction that began later fails whatever is expected. */
+  readonly hasClock?: boolean;
   /** Limits for the searches. Levels that need more stay undecided. */
   readonly timeMs?: number | undefined;
   /** A limit for the searches that is the same on every machine. One unit is about one visit of an edge. */
@@ -74,6 +77,9 @@ export const checkIsolation = (history: TransactionHistory, options: CheckOption
   const writes = new WriteIndex(history);
   const judgement = judge(history, writes, budget, { levels: [...expect, ...alsoDecide], othersMs: strongerMs });
   const { nonCycleAnomalies } = judgement;
+  // From this level on, a premature read is a cycle with a realtime edge.
+  const expectsRealTime = expect.some((level) => isAtLeast(level, 'strong-read-committed'));
+  if (options.hasClock && !expectsRealTime) findPrematureReads(history, writes, nonCycleAnomalies);
   const brokenWithoutCycles = findLevelsBrokenBy(nonCycleAnomalies);
   const brokenFromStrength = propagateToStronger(minBounds(brokenWithoutCycles, judgement.brokenFromStrength));
   const heldBelowStrength = propagateToStronger(minBounds(brokenWithoutCycles, judgement.heldBelowStrength));
@@ -86,6 +92,8 @@ export const checkIsolation = (history: TransactionHistory, options: CheckOption
     expect.every((expected) => isAtLeast(levelName(level, strength), expected)),
   );
   const verdicts = expect.map((level) => isHeld(level, brokenFromStrength, heldBelowStrength));
+  // The levels keep their definitions, which allow a premature read. But no store can give that answer.
+  const isRefuted = verdicts.includes(false) || nonCycleAnomalies.has('premature-read');
   const summary = summariseLevels(brokenFromStrength, heldBelowStrength);
   const nonCycleExamples = listNonCycleAnomalies(history, nonCycleAnomalies);
   let cycleExamples = collectCycleExamples(judgement, nonCycleExamples, summary.broken, expect);
@@ -102,7 +110,7 @@ export const checkIsolation = (history: TransactionHistory, options: CheckOption
     );
   }
   return {
-    valid: verdicts.includes(false) ? false : verdicts.includes('unknown') ? 'unknown' : true,
+    valid: isRefuted ? false : verdicts.includes('unknown') ? 'unknown' : true,
     ...summary,
     anomalies: [...nonCycleExamples, ...cycleExamples],
     certificate: modelToCertify === undefined ? null : judgement.certify(modelToCertify.level, modelToCertify.strength),
@@ -180,6 +188,6 @@ const minBounds = (a: LevelBounds, b: LevelBounds): LevelBounds =>
 
 const findLevelsBrokenBy = (nonCycleAnomalies: NonCycleAnomalies): LevelBounds => {
   const brokenFromStrength: Record<Level, StrengthBound> = { ...NO_LEVEL_BROKEN };
-  for (const name of nonCycleAnomalies.byName.keys()) brokenFromStrength[WEAKEST_LEVEL_BROKEN_BY[name]] = PLAIN;
+  for (const level of LEVELS) if (nonCycleAnomalies.breaks(level)) brokenFromStrength[level] = PLAIN;
   return brokenFromStrength;
 };

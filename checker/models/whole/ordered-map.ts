@@ -15,21 +15,15 @@ import {
   rangeOf,
 } from '../../../history/declarations/keys-and-values.ts';
 import { groupByKey } from '../../../history/lists.ts';
-import { isAfter, type Operation } from '../../../history/operation.ts';
+import { isAfter, type Json, type Operation } from '../../../history/operation.ts';
 import { type OperationRoles, REGISTER } from '../../../history/operation-names.ts';
 import { judgeEachKey } from '../../each-key.ts';
-import { classifyAs, withPremises } from '../../explain/detection.ts';
+import { classifyAs, toMapKey, withPremises } from '../../explain/detection.ts';
 import type { JudgeOptions } from '../../judge-options.ts';
 import type { Anomaly, Verdict } from '../../verdict.ts';
 import { createOperationError, createUnknownFunctionError } from '../history-model.ts';
 import { ANSWER, ARGUMENT, ARGUMENT_AND_ANSWER } from '../judged-parts.ts';
-import {
-  INCLUSIVE_END,
-  LIMIT_AS_END,
-  PREFIX_INSTEAD_OF_NO_END,
-  requireClearRanges,
-  UNRECORDED_LIMIT,
-} from '../ranges.ts';
+import { requireClearRanges } from '../ranges.ts';
 import { TOTAL_ORDER_TRAITS } from '../traits.ts';
 import type { Finding } from '../user/user-model.ts';
 import { findTornRange } from './torn-ranges.ts';
@@ -55,7 +49,6 @@ export const orderedMapModel: WholeModel = {
   functions: ROLES,
   reads: { read: ANSWER, write: ARGUMENT, scan: ARGUMENT_AND_ANSWER },
   expectedForm: (call) => (call.f !== 'scan' || listEntries(call) !== null ? null : describeAnswerLayout(call)),
-  alternatives: [PREFIX_INSTEAD_OF_NO_END, INCLUSIVE_END, LIMIT_AS_END, UNRECORDED_LIMIT],
   judge: (operations, options, judgeAs) => judgeOrderedMap(operations, options, judgeAs, false),
 };
 
@@ -179,9 +172,18 @@ function proveAbsence(scan: Operation, listed: string, changes: readonly Operati
   };
 }
 
-/** The history in the terms of the model `kv`. */
+/**
+ * The history in the terms of the model `kv`. A write that timed out and that nobody read need not have happened, and
+ * would double the states of the search for good.
+ */
 function toTransactions(operations: readonly Operation[], keys: KnownKeys): Operation[] {
+  const valuesRead = new Set<Json>([null]);
+  for (const operation of operations)
+    for (const [, value] of listEntries(operation) ?? [[operation.key, operation.result]])
+      valuesRead.add(toMapKey(value));
   return operations.flatMap((operation) => {
+    if (operation.f === 'write' && operation.outcome === 'info' && !valuesRead.has(toMapKey(operation.value)))
+      return [];
     if (operation.f !== 'scan') return operation;
     const steps = keys.listAnswered(operation).map(([key, value]) => ['get', key, value]);
     return steps.length === 0 ? [] : { ...operation, f: 'txn', key: null, value: steps, result: steps };

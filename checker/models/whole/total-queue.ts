@@ -2,7 +2,7 @@
  * Jepsen's total-queue: what goes in must come out, in any order and at least once. The history must drain the queue.
  */
 
-import { endTimeOf, type Operation } from '../../../history/operation.ts';
+import { endTimeOf, isAfter, type Operation } from '../../../history/operation.ts';
 import { because } from '../../../history/reasons/reason.ts';
 import { findQuiescenceTime } from '../../absence.ts';
 import { classifyAs, formatBriefly, toMapKey } from '../../explain/detection.ts';
@@ -31,8 +31,8 @@ export const totalQueueModel: WholeModel = {
     finalReads: 'repeated',
     // A loss shows only after the drain, so --fail-fast cannot check a running trial.
     isJudgedEarly: false,
-    // A trial without concurrent operations is vacuous.
-    needsOverlap: true,
+    // Order does not count, so a trial needs no concurrent operations.
+    needsOverlap: false,
     // Such stores usually have a leader, so it is a gap in coverage if no fault could target one.
     needsLeader: true,
   },
@@ -55,14 +55,15 @@ function checkQueue(
   const adds = indexAddsByElement(enqueues);
   const acknowledged = enqueues.filter(({ outcome }) => outcome === 'ok');
   const waiting = Map.groupBy(acknowledged, ({ value }) => toMapKey(value));
-  const dequeues = operations.filter(({ f }) => f === 'dequeue');
+  const dequeues = operations.filter(({ f }) => f === 'dequeue').sort((a, b) => endTimeOf(a) - endTimeOf(b));
   const findings: Finding[] = [];
   for (const dequeue of dequeues) {
     const element = dequeue.result ?? dequeue.value;
     if (dequeue.outcome !== 'ok' || element === null) continue;
     findings.push(...findUnexpectedElement(dequeue, [element], adds));
     if (findings.length > 0 && !everyAnomaly) return findings;
-    waiting.get(toMapKey(element))?.pop();
+    const candidates = waiting.get(toMapKey(element));
+    if (candidates?.[0] !== undefined && !isAfter(candidates[0], dequeue)) candidates.shift();
   }
   if (waiting.size === 0) return joinFindings(findings, { vacuous: 'no enqueue was acknowledged' });
   return joinFindings(findings, checkLosses(operations, [...waiting.values()].flat(), drained));
@@ -77,7 +78,7 @@ function checkLosses(
   const dequeues = operations.filter(({ f }) => f === 'dequeue');
   const [first] = lost;
   if (first === undefined) return [];
-  const text = `${formatBriefly(first.value)}${lost.length > 1 ? ` and ${lost.length - 1} more` : ''} never came out`;
+  const text = `${formatBriefly(first.value)}${lost.length > 1 ? ` and ${lost.length - 1} more` : ''} never came out${first.key === null ? '' : ` of the queue ${first.key}`}`;
   if (!isDrained(dequeues, findQuiescenceTime(operations), hasDrainOperation))
     return because('queue-undrained', { what: text });
   if (lost.length <= dequeues.filter(({ outcome }) => outcome === 'info').length)

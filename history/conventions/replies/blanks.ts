@@ -4,7 +4,9 @@
  * data.
  */
 
+import { addColumnsAdvice } from '../../formats/dialect/columns.ts';
 import { isBlank } from '../../formats/dialect/vocabulary.ts';
+import { HistoryError, shortJson } from '../../formats/format.ts';
 import { FINAL_READ, isRecord, type Json } from '../../operation.ts';
 import { returnsFoundValue } from '../../operation-names.ts';
 import type { ProvisionalCalls } from './provisional-calls.ts';
@@ -16,17 +18,16 @@ const RESULT_IN_VALUE_NOTE =
 
 /** Sets the results of an update function to null if all of them are blank. A blank among other results is data. */
 export function clearBlankResults(calls: ProvisionalCalls): void {
-  if (!calls.replies.hasBlanks) return;
+  if (!calls.answers.has('blank')) return;
   for (const f of new Set(calls.builder.functions.values())) {
     if (!isUpdate(f) && !isConditional(f)) continue;
     // Elsewhere, 0 may be an offset, a total or a refusal.
     const isCasWithSuccessFlag = f === 'cas' && (calls.replies.signalsInFile & SIGNAL.succeeded) !== 0;
     const isPlaceholder = (result: Json): boolean =>
       isBlank(result) && (result !== 0 || f === 'write' || f === 'put' || isCasWithSuccessFlag);
-    const returnsData = calls.operations.some(
-      (operation) => operation.f === f && operation.outcome === 'ok' && !isPlaceholder(operation.result),
-    );
-    if (returnsData) continue;
+    const answered = calls.builder.history.representatives.filter((call) => call.f === f && call.result !== null);
+    if (answered.length === 0 || answered.some(({ outcome, result }) => outcome === 'ok' && !isPlaceholder(result)))
+      continue;
     // A write without a value may have it in its completion.
     for (const operation of calls.operations) {
       const { value, outcome, result } = operation;
@@ -55,16 +56,31 @@ export function clearMetadataOnlyResults(calls: ProvisionalCalls, ignoredFields:
 /**
  * A file puts the value read either in its result field or in its value field. If only the value field ever has data,
  * it becomes each read's result. If the result field has data, a read without that field returned null, unless the
- * blank in its value field was really written.
+ * blank in its value field was really written. Throws HistoryError if the result field seems to hold unknown statuses.
  */
-export function chooseReadResultField(calls: ProvisionalCalls): void {
-  const { replies, operations } = calls;
-  if (replies.valueFields.length === 0 && !replies.hasBlanks) return;
+export function chooseReadResultField(calls: ProvisionalCalls, resultName: string): void {
+  const { replies } = calls;
+  if (replies.valueFields.length === 0 && !calls.answers.has('blank')) return;
   // A log's poll has an argument, but is still called dequeue here.
   const hasPolls = [...calls.builder.functions.keys()].some((name) => /poll/i.test(String(name)));
   const reads = findOkPositions(calls, (f) => returnsFoundValue(f) && !(hasPolls && f === 'dequeue'));
   const recordHasResultField = (position: number): boolean => replies.has(position, SIGNAL.hasResultField);
+  const { operations } = calls;
   const written = createWrittenValueSet(operations);
+  const misread = reads.find(
+    (position) => written.has(replies.valueFields[position] ?? null) && !isBlank(replies.valueFields[position]),
+  );
+  const word = misread === undefined ? null : calls.at(misread).result;
+  if (
+    typeof word === 'string' &&
+    word !== '' &&
+    !written.has(word) &&
+    operations.some(({ f, result }) => isUpdate(f) && result === word)
+  ) {
+    const line = calls.builder.completionLines.at(misread as number);
+    const error = new HistoryError(`"${resultName}" is ${shortJson(word)} on reads and updates alike`, line);
+    throw addColumnsAdvice(error, '; if it holds outcomes, pass', [['outcome', resultName]]);
+  }
   const isDataInResultField = reads.some(
     (position) => recordHasResultField(position) && !isBlank(calls.at(position).result),
   );

@@ -3,6 +3,7 @@
 import type { HistoryBuilder } from '../../formats/builder/builder.ts';
 import type { Dialect } from '../../formats/dialect/dialect.ts';
 import type { RecordFields } from '../../formats/dialect/fields.ts';
+import type { AnswerKind } from '../../formats/file-history.ts';
 import { FINAL_READ, type MutableOperation } from '../../operation.ts';
 import { ReplySignals } from './signals.ts';
 
@@ -10,14 +11,18 @@ export class ProvisionalCalls {
   readonly builder: HistoryBuilder;
   readonly dialect: Dialect;
   readonly fields: RecordFields;
-  readonly operations: MutableOperation[];
   readonly replies = new ReplySignals();
+  readonly answers = new Set<AnswerKind>();
 
   constructor(builder: HistoryBuilder) {
     this.builder = builder;
     this.dialect = builder.dialect;
     this.fields = builder.fields;
-    this.operations = builder.operations;
+  }
+
+  /** This makes an object of each operation, so a pass first makes sure that it has something to correct. */
+  get operations(): MutableOperation[] {
+    return this.builder.history.objects;
   }
 
   at(position: number): MutableOperation {

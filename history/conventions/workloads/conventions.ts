@@ -11,7 +11,7 @@ import { isPair } from '../../formats/dialect/shapes.ts';
 import { createErrorAt, type RawHistory } from '../../formats/file-history.ts';
 import { formatLocation } from '../../formats/location.ts';
 import { isRecord, type Json, type MutableOperation, type Operation } from '../../operation.ts';
-import { collectFunctionNames, isRead, returnsFoundValue } from '../../operation-names.ts';
+import { isRead, returnsFoundValue } from '../../operation-names.ts';
 
 interface Convention {
   /** What the user is told, unless the history means the same either way. */
@@ -28,7 +28,7 @@ const isIncOrDec = (f: string): boolean => f === 'inc' || f === 'dec';
 const writtenValueOf = (operation: Operation): Json =>
   operation.f === 'txn' ? null : (operation.value ?? (isWrite(operation) ? operation.result : null));
 const NOT_FOUND_WORD = /^[<(]?(?:empty|nothing|missing|absent|not[ _]?found)[>)]?$/i;
-const isNotFoundWord = (value: Json): boolean => typeof value === 'string' && NOT_FOUND_WORD.test(value);
+export const isNotFoundWord = (value: Json): boolean => typeof value === 'string' && NOT_FOUND_WORD.test(value);
 
 /** A result such as "empty" means null, unless some operation wrote such a word. */
 const detectNotFoundWords: ConventionDetector = (operations) => {
@@ -52,6 +52,8 @@ const detectNotFoundWords: ConventionDetector = (operations) => {
  */
 const detectReturnedTotals: ConventionDetector = (operations, functionNames) => {
   if (![...functionNames].some(isIncOrDec)) return null;
+  const answered = operations.find(({ f, outcome }) => isIncOrDec(f) && outcome === 'ok');
+  if (!Number.isInteger(answered?.result)) return null;
   const changes = operations.filter(({ f }) => isIncOrDec(f));
   const totals = changes.filter(({ outcome }) => outcome === 'ok').map(({ result }) => result);
   const distinctCount = new Set(totals).size;
@@ -165,6 +167,19 @@ function stripFieldColons(json: Json): Json {
   );
 }
 
+export const isLargeFloat = (value: unknown): value is number =>
+  typeof value === 'number' && Math.abs(value) >= 2 ** 53;
+
+/** An integer from 2^53 on is held as text, so a float of the same value, such as 1e18, must become one too. */
+const LARGE_FLOATS: Convention = {
+  apply(operation) {
+    const text = JSON.stringify([operation.value, operation.result], (_, part) =>
+      isLargeFloat(part) ? `${BigInt(part)}N` : part,
+    );
+    [operation.value, operation.result] = JSON.parse(text);
+  },
+};
+
 /** In a history with one of these, `poll` reads a log. Elsewhere it is a synonym of `dequeue`. */
 const LOG_FUNCTIONS = ['send', 'append', 'assign', 'subscribe', 'txn'];
 const NO_VALUES = 'says what it wrote: add a column or field "value", or name it with --columns value=…';
@@ -174,33 +189,39 @@ const NO_VALUES = 'says what it wrote: add a column or field "value", or name it
  * @param mayBeSet false if the user named a model other than a set
  */
 export function applyConventions(history: RawHistory, mayBeSet: boolean): string[] {
-  const operations = history.operations as MutableOperation[];
+  const all = history.operations;
   const names = new Map(history.functions);
   const { reading: dialect } = history;
-  if (LOG_FUNCTIONS.some((f) => names.has(f)) && names.delete('poll'))
-    operations.forEach(createRenaming({ dequeue: 'poll' }).apply);
+  if (LOG_FUNCTIONS.some((f) => names.has(f)) && names.has('poll')) {
+    names.set('poll', 'poll');
+    all.objects.forEach(createRenaming({ dequeue: 'poll' }).apply);
+  }
   const renamed = [...names].filter(([bare, name]) => bare !== name);
-  const functionNames = collectFunctionNames(operations);
+  const functionNames = new Set(names.values());
   const isOrdealExport = dialect?.records.startsWith('own') === true;
   const takesValuesLiterally = isOrdealExport || (functionNames.size === 1 && functionNames.has('txn'));
   const detectors = takesValuesLiterally
     ? []
     : [
-        detectNotFoundWords,
+        ...(history.answers?.has('not-found word') ? [detectNotFoundWords] : []),
+        ...(history.answers?.has('large float') ? [() => LARGE_FLOATS] : []),
         detectReturnedTotals,
         detectEnvelopes,
         ...(mayBeSet ? [detectWritesAsSet] : []),
         detectSynonyms,
         detectKeywordFields,
       ];
-  const conventions = detectors.flatMap((detect) => detect(operations, functionNames) ?? []);
+  const examined = history.answers?.has('not-found word') ? all.objects : all.representatives;
+  const conventions = detectors.flatMap((detect) => detect(examined, functionNames) ?? []);
   const notes = [
     ...(renamed.length === 0 ? [] : [describeRenaming(renamed)]),
     ...conventions.flatMap(({ note }) => note ?? []),
   ];
-  for (const { apply, renames } of conventions) if (!renames) operations.forEach(apply);
-  for (const { apply, renames } of conventions) if (renames) operations.forEach(apply);
-  const write = takesValuesLiterally ? undefined : operations.find(isWrite);
+  for (const { apply, renames } of conventions) if (!renames) all.objects.forEach(apply);
+  for (const { apply, renames } of conventions) if (renames) all.objects.forEach(apply);
+  const operations = all.representatives;
+  const hasWrites = !takesValuesLiterally && (functionNames.has('write') || functionNames.has('put'));
+  const write = hasWrites ? operations.find(isWrite) : undefined;
   // Without the written values, every read would seem to return a value that nobody wrote.
   if (write && operations.every(({ f, value }) => isRead(f) || value === null) && operations.some(isReadWithValue))
     throw createErrorAt(write.index, history, `no ${write.f} ${NO_VALUES}`);

@@ -6,8 +6,9 @@
 
 import type { Json, MutableOperation } from '../../operation.ts';
 import { isRead } from '../../operation-names.ts';
-import { FIELD, type FileColumn } from '../dialect/field-names.ts';
+import type { FileColumn } from '../dialect/field-names.ts';
 import type { RecordFields } from '../dialect/fields.ts';
+import * as FIELD from '../dialect/slots.ts';
 import {
   isNoError,
   isUnderstoodError,
@@ -16,6 +17,7 @@ import {
   type ReportedOutcome,
   saysFailed,
 } from '../dialect/vocabulary.ts';
+import { addIgnoreAdvice, createUnknownStatusError } from '../doubts/unknown-words.ts';
 import { canonicalJson } from '../syntax/map-keys.ts';
 
 export const NO_REASON_NOTE = 'operations that report no success and no reason, taken to have an unknown outcome';
@@ -66,8 +68,9 @@ export function readStatus(fields: RecordFields): ReportedOutcome | null {
   if (column === undefined) return null;
   const word = fields.values[column.at] as Json;
   const reported = parseOutcome(word);
-  if (reported === undefined) fields.onUnknownOutcome(column.name, word, fields.line);
-  return reported ?? 'info';
+  if (reported !== undefined) return reported;
+  const error = createUnknownStatusError(column.name, word, fields.record[FIELD.key], fields.line);
+  throw addIgnoreAdvice(error, column.name, 'outcome=none,');
 }
 
 /** A status such as "ErrGone", which says only that something went wrong. */

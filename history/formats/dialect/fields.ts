@@ -7,7 +7,7 @@
  * more fields, such as Porcupine's `Input`, are flattened first.
  */
 
-import { isRecord, type Json, type Operation } from '../../operation.ts';
+import { isRecord, type Json } from '../../operation.ts';
 import { HistoryError, shortJson } from '../format.ts';
 import { parseCell, replaceDecimalComma } from '../syntax/cells.ts';
 import type { RecordLayout, RecordValues } from '../syntax/record.ts';
@@ -16,7 +16,6 @@ import { formatColumnsOption, guessFieldNames } from './columns.ts';
 import {
   DECLARED_RANK,
   type EventRecord,
-  FIELD,
   FIELDS,
   type FieldNames,
   type FileColumn,
@@ -24,7 +23,8 @@ import {
   UNKNOWN_SLOT,
 } from './field-names.ts';
 import { CALL_WRAPPER_NAME, holdsFields, type ReplyDetector, valueAt } from './nested.ts';
-import { EXPECTED_OUTCOME, isBlank, type ReportedOutcome, saysFailed } from './vocabulary.ts';
+import * as FIELD from './slots.ts';
+import { isBlank, type ReportedOutcome, saysFailed } from './vocabulary.ts';
 
 interface DeclaredPath {
   readonly column: FileColumn;
@@ -105,6 +105,7 @@ export class RecordFields {
   readonly replies: ReplyDetector | undefined;
   readonly names: FieldNames;
   readonly #plans = new WeakMap<RecordLayout, FieldPlan>();
+  readonly #parsedCells: (Json | undefined)[] = [];
   #layout: RecordLayout | null = null;
   #planOfLayout: FieldPlan;
   /** These describe the last record. */
@@ -116,13 +117,6 @@ export class RecordFields {
   findOpenFunction = (): string | undefined => undefined;
   /** The record's outcome according to the user's flags. No field overrules it. */
   declaredOutcome: ReportedOutcome | undefined;
-  /**
-   * Called for a status word that is not known. If it returns instead of throwing, the operation is indeterminate. The
-   * last argument is set if the word belongs to an earlier record.
-   */
-  onUnknownOutcome = (name: string, word: Json, line: number, _earlier?: Operation): void => {
-    throw new HistoryError(`"${name}" is ${shortJson(word)}; expected ${EXPECTED_OUTCOME}`, line);
-  };
 
   /** Whether the records come from a user's map. */
   readonly isMapped: boolean;
@@ -156,7 +150,14 @@ export class RecordFields {
       const column = plan.primary[at] as FileColumn;
       record[column.slot] = values[column.at];
     }
-    // Given `timedOut: false, cancelled: true`, the true value wins.
+    if (plan.secondary.length > 0) this.#readSecondaryColumns();
+    if (isRecord(record[FIELD.value])) this.replies?.observeValue(record[FIELD.value] as object);
+    return record;
+  }
+
+  /** Given `timedOut: false, cancelled: true`, the true value wins. */
+  #readSecondaryColumns(): void {
+    const { plan, values, record } = this;
     for (const { slot, at } of plan.secondary) {
       const current = record[slot] ?? null;
       const other = values[at];
@@ -165,8 +166,6 @@ export class RecordFields {
         slot === FIELD.failed ? !saysFailed(current) : current === null || (isEmpty && Boolean(other));
       if (mayOverwrite && other !== undefined) record[slot] = other;
     }
-    if (isRecord(record[FIELD.value])) this.replies?.observeValue(record[FIELD.value] as object);
-    return record;
   }
 
   columnOf(slot: number): FileColumn | undefined {
@@ -244,6 +243,9 @@ export class RecordFields {
     const primary: FileColumn[] = [];
     const secondary: FileColumn[] = [];
     const unknown: FileColumn[] = [];
+    const has = (...slots: number[]): boolean => columns.some(({ slot }) => slots.includes(slot));
+    // A logger's message is read only as an event's type. Anywhere else it is unread, and may hold data or an outcome.
+    const needsMessage = !has(FIELD.type) && !(has(FIELD.f) && has(FIELD.invokedAt, FIELD.completedAt, FIELD.duration));
     for (const column of columns.toSorted((a, b) => a.rank - b.rank || (a.name < b.name ? -1 : 1))) {
       const preferred = primary.find(({ slot }) => slot === column.slot);
       if (
@@ -251,7 +253,8 @@ export class RecordFields {
         (preferred.rank === CANONICAL_RANK || preferred.rank === DECLARED_RANK || preferred.name === column.name)
       )
         throw this.error(describeDuplicateKey(column.name));
-      if (column.slot !== UNKNOWN_SLOT && preferred === undefined) primary.push(column);
+      const isRead = column.slot !== UNKNOWN_SLOT && (column.slot !== FIELD.message || needsMessage);
+      if (isRead && preferred === undefined) primary.push(column);
       else if (preferred !== undefined && isSecondaryColumn(column, preferred)) secondary.push(column);
       else unknown.push({ ...column, name: column.path });
     }
@@ -295,11 +298,16 @@ export class RecordFields {
   }
 
   #parseCells(cells: RecordValues, decimalComma: boolean): RecordValues {
-    const values = cells.slice();
-    for (const { at, isText } of this.plan.columns) {
-      const cell = cells[at] as string | undefined;
-      const text = decimalComma && cell !== undefined ? replaceDecimalComma(cell) : cell;
-      values[at] = text === undefined || isText ? text : parseCell(text);
+    const values = this.#parsedCells;
+    const { columns } = this.plan;
+    if (values.length !== columns.length) values.length = columns.length;
+    for (let at = 0; at < columns.length; at++) {
+      const { isText, slot } = columns[at] as FileColumn;
+      const cell = cells[at];
+      if (typeof cell === 'string') {
+        const text = decimalComma ? replaceDecimalComma(cell) : cell;
+        values[at] = isText ? text : parseCell(text);
+      } else values[at] = typeof cell === 'number' && (slot === FIELD.f || slot === FIELD.type) ? String(cell) : cell;
     }
     return values;
   }

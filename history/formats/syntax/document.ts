@@ -13,6 +13,7 @@ import { type Location, locateRecord } from '../location.ts';
 import { OTHER_LINES, type ReadAudit } from '../read-audit.ts';
 import { describeInvalidUtf8, NEED_MORE } from './byte-reader.ts';
 import { CLOSE_BRACKET, CLOSE_PAREN, COMMA, HASH, LF, OPEN_BRACE, OPEN_BRACKET, OPEN_PAREN, SPACE } from './bytes.ts';
+import { type LineRecord, readLogRow, readUsualRow } from './jepsen-rows.ts';
 import { EVENT_TYPE_FIELD, LineParser, PYTHON_OR_GO_MAP } from './lines.ts';
 import { JSON_OBJECT, MapParser } from './maps.ts';
 import { type RecordLayout, type RecordSink, rowLayout } from './record.ts';
@@ -26,6 +27,8 @@ const ROW_AS_VECTOR = /^[[(]\s*(?:"[^"]*"|[\w:-]+)[\s,]+:(?:invoke|ok|fail|info)
 const VECTOR_OF_RECORDS = /^[[(]\s*(?:[[({#;\])]|$)/;
 const TAGGED_COLLECTION = /^#[\w.:/-]+\s*[[{(]/;
 const CHECKER_REPORT = /linearizable prefix was|^analysis invalid/i;
+/** Jepsen logs this before the test's options. Its events are rows, and the maps in its log are options and results. */
+const JEPSEN_LOG_START = /\bjepsen\.(?:core|cli)\b\W+(?:Running test|Test options|Command line|Test version)/;
 const RECORD_OPENERS = [OPEN_BRACE, OPEN_BRACKET, OPEN_PAREN, HASH];
 const VECTOR_ROW_LAYOUT = rowLayout('EDN');
 
@@ -47,12 +50,15 @@ export class DocumentParser {
   #awaitedBytes = 0;
   #bytes = 0;
   #hadMaps = false;
+  #hadRows = false;
+  readonly #row: (Json | undefined)[] = [];
+  #isJepsenLog = false;
   /** The last line that holds several records, and how many of them were read. */
   #sharedLine = 0;
   #recordsOnLine = 0;
   readonly signs = new SignsOfHistory();
   hadVector = false;
-  /** Not empty once a checker's report has begun. */
+  /** Not empty once the rest of the file is to be skipped. */
   readonly notes: string[] = [];
 
   constructor(fields: FieldNames, sink: RecordSink, audit: ReadAudit) {
@@ -95,13 +101,14 @@ export class DocumentParser {
       try {
         if (this.#table !== null) {
           if (reader.rest === 0) return;
-          this.#readRow(this.#table, line);
+          const cells = this.#table.readRow(reader);
+          if (cells !== null) this.#sink.add(this.#table.layout, cells, line);
           continue;
         }
         const c = reader.next();
         if (depth > 0 && this.#vector === null && c !== OPEN_BRACKET && c !== OPEN_PAREN) wrappers.advance();
         else if (c === -1) return;
-        else this.#readItem(c, position);
+        else if (!this.#hadRows || !this.#tryReadRow()) this.#readItem(c, position);
       } catch (thrown) {
         if (thrown !== NEED_MORE) throw thrown;
         reader.rewind(position, line);
@@ -112,10 +119,23 @@ export class DocumentParser {
     }
   }
 
+  #tryReadRow(): boolean {
+    const reader = this.#reader;
+    const { position, line } = reader;
+    const layout = this.#vector === null ? readUsualRow(reader, this.#row) : null;
+    if (layout === null) reader.rewind(position, line);
+    else this.#sink.add(layout, this.#row, line);
+    return layout !== null;
+  }
+
   /** Reads a map, a line of text, or a bracket that opens or closes a vector of records. */
   #readItem(first: number, since: number): void {
     const reader = this.#reader;
     const { position, line } = reader;
+    if (this.#isJepsenLog) {
+      this.#readLine(reader.wholeLine(since), line);
+      return;
+    }
     let c = first;
     if (c === HASH && !reader.json && TAGGED_COLLECTION.test(reader.peekText(100))) {
       reader.skipTag();
@@ -210,19 +230,26 @@ export class DocumentParser {
       this.notes.push(`the text after the checker report on line ${line} was ignored`);
       return;
     }
-    const record = this.#lines.read(text, line);
-    if (record === null && !hasRecords) this.#table = TableParser.fromHeader(text, line, this.#fields, this.#audit);
+    if (!hasRecords) this.#isJepsenLog ||= JEPSEN_LOG_START.test(text);
+    const record = this.#isJepsenLog ? this.#readLogLine(text, line) : this.#lines.read(text, line);
+    if (record === null && !hasRecords && !this.#isJepsenLog)
+      this.#table = TableParser.fromHeader(text, line, this.#fields, this.#audit);
     if ((record ?? this.#table) !== null && !this.#reader.isLineUtf8)
       throw new HistoryError(describeInvalidUtf8(text), line);
+    this.#hadRows ||= record?.layout.syntax.endsWith('rows') === true;
     if (record !== null) this.#sink.add(record.layout, record.values, line);
-    else if (this.#table === null && /[\p{L}\d]/u.test(text)) this.#audit.ignore(OTHER_LINES, line);
+    else if (this.#table === null && this.notes.length === 0 && /[\p{L}\d]/u.test(text))
+      this.#audit.ignore(OTHER_LINES, line);
   }
 
-  #readRow(table: TableParser, line: number): void {
-    const row = table.takeRow(this.#reader);
-    const cells = table.cellsOf(row, line);
-    if (cells === null) return;
-    if (!this.#reader.isLineUtf8) throw new HistoryError(describeInvalidUtf8(row.text), line);
-    this.#sink.add(table.layout, cells, line);
+  /** An interrupted run may stop in the middle of a row. Without that row, its operation is open or never began. */
+  #readLogLine(text: string, line: number): LineRecord | null {
+    try {
+      return readLogRow(text, line);
+    } catch (thrown) {
+      if (!(thrown instanceof HistoryError) || this.#reader.rest > 0) throw thrown;
+      this.notes.push(`the log ends in the middle of line ${line}, which was ignored`);
+      return null;
+    }
   }
 }

@@ -16,6 +16,7 @@ import { ByteReader, describeInvalidUtf8, NEED_MORE } from './byte-reader.ts';
 import * as BYTE from './bytes.ts';
 import { canonicalJson, encodeMapKey } from './map-keys.ts';
 import { parseEdnNumber, parseJsonNumber } from './numbers.ts';
+import { WordCache } from './word-cache.ts';
 
 const DIGITS_SAFE = 15;
 const BYTE_ORDER_MARK = [0xef, 0xbb, 0xbf];
@@ -25,6 +26,9 @@ const buildByteTable = (matches: (c: number) => boolean): Uint8Array =>
   new Uint8Array(256).map((_, c) => Number(matches(c)));
 /** Bytes that end a keyword, number or symbol, including the 0 at the end of the text. */
 const ENDS_TOKEN = buildByteTable((c) => c <= BYTE.SPACE || '"(),;[]{}'.includes(String.fromCharCode(c)));
+const INTERRUPTS_STRING = buildByteTable((c) => c === BYTE.QUOTE || c === BYTE.BACKSLASH || c === BYTE.LF || c === 0);
+/** ASCII that stands for itself in a string. */
+const IS_PLAIN = buildByteTable((c) => INTERRUPTS_STRING[c] === 0 && c < 0x80);
 /** Bytes that may begin something other than a value. */
 const MAY_BE_BLANK = buildByteTable(
   (c) => c <= BYTE.SPACE || c >= 0x80 || c === BYTE.COMMA || c === BYTE.SEMICOLON || c === BYTE.HASH,
@@ -38,17 +42,16 @@ const ESCAPES: ReadonlyMap<string, string> = new Map(Object.entries({ n: '\n', t
 /** Tags of values that Clojure prints but can't read back. Their contents are parsed leniently. */
 const OPAQUE_TAGS: ReadonlySet<string> = new Set(['object', 'error']);
 
-/** A cache of recent words, indexed by a hash of their bytes. Most words in a history repeat a million times. */
-const internedStrings: string[] = new Array(4096).fill('');
-const WORD_BYTES_MAX = 64;
+const TOKENS = new WordCache();
+const EDN_STRINGS = new WordCache();
+const LITERAL_STRINGS = new WordCache();
+const CELLS = new WordCache();
 /** Reused, so that a list is allocated once, in its final size. */
 const integers: number[] = [];
 
 export class ValueReader extends ByteReader {
   /** Whether invalid tokens are accepted verbatim. */
   #lenient = false;
-  /** Whether the last string has escapes. */
-  #escaped = false;
   /** Whether the input is JSON, where strings are taken literally and a colon follows each name. */
   json = false;
   /** Whether decimals keep all their digits, as in a table. In EDN, one without M is a double. */
@@ -105,6 +108,65 @@ export class ValueReader extends ByteReader {
     return sequence.every((byte, ahead) => this.peek(ahead) === byte);
   }
 
+  /**
+   * Reads a line of a table: plain integers as numbers, other cells as trimmed text, and empty ones as undefined.
+   * Returns their number, or 0 if the line has quotes that do more than enclose a cell.
+   */
+  readCells(separator: number, cells: (string | number | undefined)[]): number {
+    const { bytes } = this;
+    for (let at = this.position, count = 0; ; at++) {
+      const isQuoted = bytes[at] === BYTE.QUOTE;
+      const start = isQuoted ? ++at : at;
+      let number = 0;
+      let c = bytes[at] as number;
+      for (; c >= BYTE.ZERO && c <= BYTE.NINE; c = bytes[++at] as number) number = number * 10 + (c - BYTE.ZERO);
+      const digits = at - start;
+      while ((c !== separator || isQuoted) && c !== BYTE.QUOTE && c !== BYTE.LF && c !== BYTE.CR && c !== 0)
+        c = bytes[++at] as number;
+      const end = at;
+      if (isQuoted !== (c === BYTE.QUOTE)) return 0;
+      if (isQuoted) c = bytes[++at] as number;
+      if (c !== separator && c !== BYTE.LF && c !== BYTE.CR) return 0;
+      if (end === start) cells[count++] = undefined;
+      else if (digits === end - start && digits <= DIGITS_SAFE && (digits === 1 || bytes[start] !== BYTE.ZERO))
+        cells[count++] = number;
+      else cells[count++] = (CELLS.find(this.view, start, end - start) ?? this.#decodeCell(start, end)) || undefined;
+      if (c === separator) continue;
+      this.position = at;
+      this.endLine();
+      return count;
+    }
+  }
+
+  #decodeCell(start: number, end: number): string {
+    return remember(CELLS, this.#decode(start, end).trim());
+  }
+
+  /**
+   * Reads a cell of one of Jepsen's rows, if it is a small integer, a list of those, a keyword or nil. For any other it
+   * returns undefined, and the caller must rewind.
+   */
+  readPlainValue(): Json | undefined {
+    const { bytes } = this;
+    let c = bytes[this.position] as number;
+    if (c === BYTE.OPEN_BRACKET) {
+      this.position++;
+      return this.#tryReadIntegerList(BYTE.CLOSE_BRACKET);
+    }
+    if (c === BYTE.COLON || c === BYTE.LOWER_N) {
+      const token = this.#readToken();
+      return token === 'nil' ? null : c === BYTE.COLON && token.length > 1 ? token : undefined;
+    }
+    let number: number | undefined;
+    for (
+      ;
+      c >= BYTE.ZERO && c <= BYTE.NINE && number !== 0 && (number ?? 0) < 1e8;
+      c = bytes[++this.position] as number
+    )
+      number = (number ?? 0) * 10 + c - BYTE.ZERO;
+    return number;
+  }
+
   /** Moves past the `#tag` that comes next. */
   skipTag(): void {
     this.#readToken();
@@ -119,7 +181,7 @@ export class ValueReader extends ByteReader {
     }
     if (!this.json) return encodeMapKey(this.value(depth));
     if (c !== BYTE.QUOTE) throw this.error(`a name in quotes was expected: ${this.excerptHere()}`);
-    const name = this.#readString();
+    const name = this.#readString(LITERAL_STRINGS);
     if (this.next() !== BYTE.COLON)
       throw this.error(`a colon was expected after ${excerpt(name)}: ${this.excerptHere()}`);
     this.position++;
@@ -131,13 +193,17 @@ export class ValueReader extends ByteReader {
     const c = this.next();
     if (c >= BYTE.ZERO && c <= BYTE.NINE) return this.#readNumber(c);
     if (c === BYTE.COLON && !this.json) return this.#readToken();
+    if (c === BYTE.QUOTE && depth <= READ_LIMITS.nestingMax)
+      return this.#readString(this.json ? LITERAL_STRINGS : EDN_STRINGS);
+    return this.#readOtherValue(c, depth);
+  }
+
+  #readOtherValue(c: number, depth: number): Json {
     if (depth > READ_LIMITS.nestingMax)
       throw this.error(`values are nested deeper than ${READ_LIMITS.nestingMax} levels`);
     switch (c) {
       case -1:
         throw this.error('the file ends in the middle of a value: it is cut off');
-      case BYTE.QUOTE:
-        return this.json ? this.#readString() : encodeEdnString(this.#readString());
       case BYTE.OPEN_BRACKET:
       case BYTE.OPEN_PAREN:
         this.position++;
@@ -173,38 +239,21 @@ export class ValueReader extends ByteReader {
     const bytes = this.bytes;
     const start = this.position;
     let at = start;
-    let hash = 0;
-    for (let c = bytes[at] as number; ENDS_TOKEN[c] === 0; c = bytes[++at] as number) hash = (hash * 31 + c) | 0;
+    while (ENDS_TOKEN[bytes[at] as number] === 0) at++;
     if (at >= this.end && !this.final) throw NEED_MORE;
     this.position = at;
-    return this.#intern(start, at, hash);
+    return TOKENS.find(this.view, start, at - start) ?? this.#decodeToken(start, at);
   }
 
-  /** Decodes these bytes. Short strings are interned, so that repeats take no extra memory. */
-  #intern(start: number, end: number, hash: number): string {
-    const bytes = this.bytes;
-    const slot = (hash ^ (hash >>> 12)) & (internedStrings.length - 1);
-    const known = internedStrings[slot] as string;
-    if (known.length === end - start) {
-      let at = 0;
-      while (at < known.length && known.charCodeAt(at) === bytes[start + at]) at++;
-      if (at === known.length) return known;
-    }
-    return this.#decodeAndCache(start, end, slot);
+  #decodeToken(start: number, end: number): string {
+    return remember(TOKENS, this.#decode(start, end));
   }
 
-  #decodeAndCache(start: number, end: number, slot: number): string {
-    const bytes = this.bytes;
-    let high = 0;
-    for (let at = start; at < end; at++) high |= bytes[at] as number;
-    const text = bytes.toString(high < 0x80 ? 'latin1' : 'utf8', start, end);
-    if (high >= 0x80 && !this.#lenient && !isUtf8(bytes.subarray(start, end)))
+  #decode(start: number, end: number): string {
+    const text = this.bytes.toString('utf8', start, end);
+    if (text.includes('\uFFFD') && !this.#lenient && !isUtf8(this.bytes.subarray(start, end)))
       throw this.error(describeInvalidUtf8(text));
-    if (end - start > WORD_BYTES_MAX) return text;
-    // As a property name, a keyword becomes the one copy that V8 compares by address.
-    internedStrings[slot] =
-      bytes[start] === BYTE.COLON && end - start < 12 ? (Object.keys({ [text]: 0 })[0] as string) : text;
-    return internedStrings[slot];
+    return text;
   }
 
   /** Most tokens are integers, which are parsed without allocating a string. */
@@ -243,35 +292,46 @@ export class ValueReader extends ByteReader {
     throw this.error(`not a number: ${excerpt(token)}`);
   }
 
-  /** Consumes a string and returns the raw text between its quotes. */
-  #readRawString(): string {
+  /** Consumes a string, and returns the position of its closing quote. */
+  #skipString(): number {
     const bytes = this.bytes;
-    const start = this.position + 1;
-    let at = start;
-    let hash = 0;
+    let at = this.position + 1;
     let lines = 0;
-    this.#escaped = false;
-    for (let c = bytes[at] as number; c !== BYTE.QUOTE; c = bytes[++at] as number) {
-      if (c === BYTE.BACKSLASH) {
-        this.#escaped = true;
-        if (++at >= this.end) break;
-      } else if (c === BYTE.LF) lines++;
-      else if (c === 0 && at >= this.end) break;
-      hash = (hash * 31 + c) | 0;
-    }
-    if (at >= this.end) {
-      if (this.final) throw this.error('the file ends in the middle of a string: it is cut off');
-      throw NEED_MORE;
+    for (;;) {
+      while (INTERRUPTS_STRING[bytes[at] as number] === 0) at++;
+      if (at >= this.end) {
+        if (this.final) throw this.error('the file ends in the middle of a string: it is cut off');
+        throw NEED_MORE;
+      }
+      if (bytes[at] === BYTE.QUOTE) break;
+      if (bytes[at] === BYTE.LF) lines++;
+      at += bytes[at] === BYTE.BACKSLASH ? 2 : 1;
     }
     this.position = at + 1;
-    const text = this.#intern(start, at, hash);
     this.line += lines;
-    return text;
+    return at;
   }
 
-  #readString(): string {
-    const raw = this.#readRawString();
-    if (!this.#escaped) return raw;
+  #readString(cache: WordCache): string {
+    const start = this.position + 1;
+    const { bytes } = this;
+    let end = start;
+    while (IS_PLAIN[bytes[end] as number] === 1) end++;
+    const isPlain = bytes[end] === BYTE.QUOTE;
+    if (isPlain) this.position = end + 1;
+    else end = this.#skipString();
+    return cache.find(this.view, start, end - start) ?? this.#decodeString(cache, start, end, isPlain);
+  }
+
+  #decodeString(cache: WordCache, start: number, end: number, isPlain: boolean): string {
+    const raw = isPlain ? this.bytes.toString('latin1', start, end) : this.#decode(start, end);
+    const isEscaped = !isPlain && raw.includes('\\');
+    const text = isEscaped ? this.#unescape(raw) : raw;
+    const value = cache === EDN_STRINGS ? encodeEdnString(text) : text;
+    return isPlain ? cache.offer(value) : isEscaped ? value : remember(cache, value);
+  }
+
+  #unescape(raw: string): string {
     return raw.replace(/\\(u[0-9a-fA-F]{4}|[0-7]{1,3}|[\s\S])/g, (_, code: string) => {
       if (code === '"' || code === '\\' || (code === '/' && this.json)) return code;
       const known = ESCAPES.get(code);
@@ -301,8 +361,8 @@ export class ValueReader extends ByteReader {
   }
 
   #readList(close: number, depth: number): Json[] {
-    const count = this.#tryReadIntegerList(close);
-    if (count >= 0) return count === 2 ? [integers[0] as number, integers[1] as number] : integers.slice(0, count);
+    const list = this.#tryReadIntegerList(close);
+    if (list !== undefined) return list;
     const { bytes } = this;
     let first: Json = null;
     let second: Json = null;
@@ -333,15 +393,15 @@ export class ValueReader extends ByteReader {
   }
 
   /**
-   * A fast path for lists of small integers, which make up most of a file of transactions or sets. Reads the list into
-   * `integers` and returns its length. Returns -1, and consumes nothing, for any other list.
+   * A fast path for lists of small integers, which make up most of a file of transactions or sets. Returns undefined,
+   * and consumes nothing, for any other list.
    */
-  #tryReadIntegerList(close: number): number {
+  #tryReadIntegerList(close: number): Json[] | undefined {
     const { bytes } = this;
     for (let at = this.position, count = 0; ; at++) {
       let c = bytes[at] as number;
       let number = c - BYTE.ZERO;
-      if (number < 0 || number > 9) return -1;
+      if (number < 0 || number > 9) return undefined;
       for (
         c = bytes[++at] as number;
         c >= BYTE.ZERO && c <= BYTE.NINE && number > 0 && number < 1e8;
@@ -351,9 +411,9 @@ export class ValueReader extends ByteReader {
       integers[count++] = number;
       if (c === close) {
         this.position = at + 1;
-        return count;
+        return count === 2 ? [integers[0] as number, integers[1] as number] : integers.slice(0, count);
       }
-      if (c !== BYTE.SPACE && c !== BYTE.COMMA) return -1;
+      if (c !== BYTE.SPACE && c !== BYTE.COMMA) return undefined;
       if (bytes[at + 1] === BYTE.SPACE) at++;
     }
   }
@@ -389,13 +449,13 @@ export class ValueReader extends ByteReader {
     }
     this.position++;
     // A regular expression: its backslashes are literal.
-    if (c === BYTE.QUOTE) return `#"${this.#readRawString()}"`;
+    if (c === BYTE.QUOTE) return `#"${this.#decode(this.position + 1, this.#skipString())}"`;
     const tag = this.#readToken();
     // Symbolic values: ##Inf, ##-Inf, ##NaN; and vars: #'user/f.
     if (tag.startsWith('#') || tag.startsWith("'")) return `#${tag}`;
     if (tag === '') throw this.error(`an unexpected character: ${this.excerptHere()}`);
     const next = this.next();
-    if (next === BYTE.QUOTE) return `#${tag} ${JSON.stringify(this.#readString())}`;
+    if (next === BYTE.QUOTE) return `#${tag} ${JSON.stringify(this.#readString(LITERAL_STRINGS))}`;
     if (OPAQUE_TAGS.has(tag)) return this.readLeniently(depth + 1);
     if (next !== BYTE.OPEN_BRACE || !tag.startsWith(':') || depth >= READ_LIMITS.nestingMax)
       return this.value(depth + 1);
@@ -403,6 +463,9 @@ export class ValueReader extends ByteReader {
     return this.#readMap(depth + 1, tag.slice(1));
   }
 }
+
+/** Leaves out invalid bytes, which another reader may have to refuse. */
+const remember = (cache: WordCache, text: string): string => (text.includes('\uFFFD') ? text : cache.offer(text));
 
 /** The distinct items, in the order of their JSON texts. */
 function sortSet(items: Json[]): Json[] {

@@ -6,8 +6,8 @@
 
 import type { Json } from '../../../operation.ts';
 import { addColumnsAdvice } from '../../dialect/columns.ts';
-import { FIELD } from '../../dialect/field-names.ts';
 import type { RecordFields } from '../../dialect/fields.ts';
+import * as FIELD from '../../dialect/slots.ts';
 import { matchesFieldName, visitNested } from '../../doubts/marks.ts';
 import { HistoryError } from '../../format.ts';
 import { TimeParser } from './parser.ts';
@@ -37,9 +37,14 @@ export class UnreadTimes {
 
   /** Takes an event without a time, which belongs to the operation at `position`. */
   observe(fields: RecordFields, position: number, isInvocation: boolean): void {
-    const { plan, record, values, line } = fields;
+    const { plan, record } = fields;
     const bound = (isInvocation ? undefined : record[FIELD.completedAt]) ?? record[FIELD.invokedAt];
-    if (plan.unknown.length === 0 && bound === undefined && record[FIELD.duration] === undefined) return;
+    if (plan.unknown.length > 0 || bound !== undefined || record[FIELD.duration] !== undefined)
+      this.#addFields(fields, bound, position, isInvocation);
+  }
+
+  #addFields(fields: RecordFields, bound: Json | undefined, position: number, isInvocation: boolean): void {
+    const { plan, record, values, line } = fields;
     const visit = (name: string, value: Json = null): void => {
       if (typeof value !== 'object') this.#add(name, value, position, isInvocation, line);
     };
