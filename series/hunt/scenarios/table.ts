@@ -76,6 +76,12 @@ const TABLE: readonly (readonly [Scenario, Shares])[] = [
   [retries,           [ 0,  0, 0,  0, 0, 1]],
 ];
 
+/** These begin a rotation, for a hunt of only a few seeds. Those of hosted nodes give the plainest failures. */
+const OPENINGS: { readonly [kind in WorldKind]?: readonly Scenario[] } = {
+  processes: [leaderCutOff, restartOfAllNodes, powerCut, fullSpeed, cleanStops],
+  hosted: [outage, lagging],
+};
+
 const COLUMNS = { servers: [0, 1], processes: [2], programs: [3, 4], hosted: [5] } as const;
 
 function columnOf(hunt: Hunt): number {
@@ -116,19 +122,21 @@ const rotations = new WeakMap<Hunt, readonly Slot[]>();
  */
 function buildRotation(hunt: Hunt): Slot[] {
   const rows = listSuitableRows(hunt).filter(({ share }) => share !== BY_NAME);
-  // A hunt of only a few seeds on processes gets the standard scenarios, and first those with faults.
-  const rankOnProcesses = ({ scenario, occurrence }: Pick<Slot, 'scenario' | 'occurrence'>): number =>
-    hunt.kind === 'processes' && scenario.standardName && occurrence === 0 ? (scenario === fullSpeed ? 1 : 2) : 0;
+  const opening = OPENINGS[hunt.kind] ?? [];
+  const placeOf = (scenario: Scenario, occurrence: number, rank: number, share: number): number =>
+    occurrence === 0 && opening.includes(scenario)
+      ? opening.indexOf(scenario) - opening.length
+      : (occurrence + (rank + 1) / (rows.length + 1)) / share;
   let dealt = 0;
   return rows
     .flatMap((row, rank) =>
       Array.from({ length: row.share }, (_, occurrence) => ({
         ...row,
         occurrence,
-        place: (occurrence + (rank + 1) / (rows.length + 1)) / row.share,
+        place: placeOf(row.scenario, occurrence, rank, row.share),
       })),
     )
-    .sort((a, b) => rankOnProcesses(b) - rankOnProcesses(a) || a.place - b.place)
+    .sort((a, b) => a.place - b.place)
     .map((slot) => ({ ...slot, workloadNumber: slot.share === 1 || variesWorkload(slot.occurrence) ? dealt++ : null }));
 }
 
