@@ -2,7 +2,6 @@ import { fileURLToPath } from 'node:url';
 import { describe, expect, it } from 'vitest';
 import { isClosingSite } from '../../../../history/crash-sites.ts';
 import { MS } from '../../../../history/time-units.ts';
-import { crashPointOf } from '../../../../nemesis/crash-point.ts';
 import { countCrashes } from '../../../../nemesis/crash-sites/counts.ts';
 import { renderReport } from '../../../../reports/trial/report.ts';
 import type { Hunt } from '../../../../series/hunt/hunt.ts';
@@ -111,8 +110,7 @@ describe.skipIf((await lacksPtrace()) || lacks('python3'))('a simulated hunt', (
     const plan = { workloads: ['register'], sizes: [1], faults: ['kill', 'clean-stop'], timeMs: null, leftOut: {} };
     const target = { system, definitions, options: { closing } };
     const hunt: Hunt = { kind: 'servers', world: 'simulator', target, bugs: [], plan };
-    const specs = Array.from({ length: 8 }, (_, seed) => buildSeedSpec(seed, hunt));
-    return specs.find(({ schedule }) => schedule.some((fault) => crashPointOf(fault)?.choose === 'closing'))!;
+    return buildSeedSpec(2, { ...hunt, scenario: 'clean-stops' });
   };
 
   it('crashes a store while it rewrites its log in place', async () => {
