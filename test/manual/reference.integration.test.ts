@@ -71,7 +71,9 @@ describe('the tables', () => {
       'initialOfFormat',
       'waitedMs',
       'drained',
+      'timeless',
     ],
+    CheckedFile: ['listSuspects'],
     Finding: ['found', 'confirmedBy'],
   };
   const subjects = rows.flatMap(({ subject }) => (/^[A-Z]/.test(subject) ? subject.split(' ') : []));
