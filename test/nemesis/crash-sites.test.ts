@@ -4,7 +4,7 @@ import { SECOND } from '../../history/time-units.ts';
 import { crashPointOf } from '../../nemesis/crash-point.ts';
 import { NodeActivities } from '../../nemesis/crash-sites/activities.ts';
 import { CrashSiteChooser } from '../../nemesis/crash-sites/chooser.ts';
-import { type CrashCounts } from '../../nemesis/crash-sites/counts.ts';
+import type { CrashCounts } from '../../nemesis/crash-sites/counts.ts';
 import { ScriptedCluster } from './scripted-cluster.ts';
 
 const SITES = ['write log', 'sync log after write', 'answer after sync', 'rename snapshot'];
