@@ -49,7 +49,7 @@ export function createLogsCommand(setExitCode: (exitCode: number) => void): Comm
     .option('--on <nodes>', 'only what happened on these nodes, and the faults', parseListFlag)
     .addOption(nodeAlias)
     .option(
-      '--key <keys>',
+      '--key <key>',
       'only operations and lines that name these keys, and the faults between them',
       parseListFlag,
     )

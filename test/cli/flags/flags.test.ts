@@ -21,6 +21,7 @@ const SHARED_FLAGS: { readonly [flag: string]: string } = {
   '--bug <names>': 'plants bugs in the built-in cluster',
   '--config <file>': "the project's `ordeal.yaml`",
   '--faults <list>': 'the kinds of faults',
+  '--key <key>': 'shows only the operations on this key',
   '--nodes <n>': 'the size of the cluster',
   '--clients <n>': 'the number of concurrent clients',
   '--op-timeout <duration>': 'how long a client waits for an answer',

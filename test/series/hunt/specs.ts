@@ -29,7 +29,7 @@ export const buildScenarioSpec = (seed: number, { target = {}, bugs, timeMs, sce
   buildSeedSpec(seed, { ...createHostedHunt(target, bugs, timeMs), scenario });
 
 const BODIES = [
-  drawChased,
+  drawBroad,
   drawGentle,
   drawLagging,
   drawBroad,
