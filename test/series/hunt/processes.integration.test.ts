@@ -45,7 +45,7 @@ describe('a hunt of a system file', () => {
   });
 
   it.each([
-    ['amnesia', /^VIOLATION .*\n {2}seed 2: /],
+    ['amnesia', /^VIOLATION .*\n {2}seed 1: /],
     ['sound', /^PASS .*Untested scenarios: full speed.*Give the hunt a budget of \d+ s, and drop --seeds\./s],
   ])('repeats a standard scenario by its seed, with the store %s', async (name, expected) => {
     const system = ['--system', './test/trial/stores/system.mjs', '--nodes', '1', '--set', `store=${name}`];
@@ -55,7 +55,7 @@ describe('a hunt of a system file', () => {
       '--workload',
       'register',
       '--seed',
-      '2',
+      '1',
       '--seeds',
       '1',
       '--no-shrink',
