@@ -25,7 +25,7 @@ export const ON_PROCESSES: FoundCases = {
       faults: null,
       flaws: ['forgets-on-restart'],
       switches: ['classics'],
-      seed: 3,
+      seed: 1,
     },
     outcome: 'vacuous',
     says: /^VACUOUS/,
