@@ -48,11 +48,7 @@ export function createLogsCommand(setExitCode: (exitCode: number) => void): Comm
     .argument('<trial>', 'name of a trial, a unique part of it, "latest", or a bundle')
     .option('--on <nodes>', 'only what happened on these nodes, and the faults', parseListFlag)
     .addOption(nodeAlias)
-    .option(
-      '--key <key>',
-      'only operations and lines that name these keys, and the faults between them',
-      parseListFlag,
-    )
+    .option('--key <key>', 'only operations and lines that name these keys, and the faults between them', parseListFlag)
     .option('--text <text>', 'only lines that contain this text, and events whose bytes do')
     .option('--from <time>', 'begin at this time of the trial, such as 4.2s', parseTimeFlag)
     .option('--to <time>', 'end at this time', parseTimeFlag)
