@@ -48,7 +48,9 @@ const ERRORS_MAX = 1000;
 /** These say that a call failed, but not how. */
 const GENERIC_ERROR = /^(?:error|fail|failed|failure|no|false|f|ok)$/i;
 /** A successful call is in doubt with such a text, even in a comment. */
-const NAMES_FAILURE = /timed?.?out|deadline|exception|\b(?:error|failed|failure)\b/i;
+const NAMES_FAILURE = /timed?.?out|deadline|exception|gave.up|\b(?:err\d*|error|failed|failure)\b/i;
+/** Any number in a field with one of these names is a code. */
+const CODE_NAME = /^(?:rc|code|errno)$/;
 const SUCCESS_CODES: readonly Json[] = [200, 201, 204];
 
 /** In a flag with one of these names, true is the word for success. */
@@ -185,10 +187,10 @@ function findOddWord(
       ({ f, word, value, mayBeRefusal }) =>
         f === peers[0]?.f && (word !== success || (mayBeRefusal && byWord.length === 1) || reportsFailure(value)),
     );
-    // Numbers are codes only beside 0, a negative one, or one of HTTP's for success.
-    const areCounts = peers.every(
-      ({ value }) => typeof value === 'number' && value > 0 && !SUCCESS_CODES.includes(value),
-    );
+    // Other numbers are codes only beside 0, a negative one, or one of HTTP's for success.
+    const areCounts =
+      !CODE_NAME.test(splitIntoWords(name).at(-1) ?? '') &&
+      peers.every(({ value }) => typeof value === 'number' && value > 0 && !SUCCESS_CODES.includes(value));
     if (odd !== undefined && shared.length < 2 && !areCounts) return odd;
   }
   return undefined;

@@ -74,7 +74,7 @@ function isMetadataName(name: string): boolean {
 
 /** The last words of the names of ordinary columns. */
 const ORDINARY_NAME =
-  /^(?:id|seq|index|size|bytes|len|length|count|shard|partition|ttl|[num]s|debug|tag|label|level|(?:note|comment|remark)s?)$/;
+  /^(?:id|seq|index|size|bytes|len|length|shard|partition|ttl|[num]s|debug|tag|label|(?:note|comment|remark)s?)$/;
 
 export const isOrdinaryName = (name: string): boolean => ORDINARY_NAME.test(splitIntoWords(name).at(-1) ?? '');
 
