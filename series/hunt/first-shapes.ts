@@ -9,6 +9,7 @@ import { SWEEP_KEYS } from '../../trial/shapes/shapes.ts';
 import { systemOf } from '../../trial/spec/definitions.ts';
 import { isFileName } from '../../trial/spec/file-name.ts';
 import { parseSpec } from '../../trial/spec/spec.ts';
+import { BRIEF_LOAD_MS } from '../../trial/spec/time-limit.ts';
 import { isSimulated } from '../../world/name.ts';
 import type { Runner } from '../runner.ts';
 import type { TrialSummary } from '../summary.ts';
@@ -21,8 +22,8 @@ const SEEDS_MIN = 10;
 /** The main phase that follows once a rerun of a failed preflight is clean. */
 const RERUN_MS = 1000;
 
-/** On processes, the preflight limits its own time. A simulated call may take any real time, so the hunt does. */
-const SIMULATED_MAX_MS = 6000;
+/** As long as the three stages of a preflight may take on processes. A simulated call can take any real time. */
+const SIMULATED_MAX_MS = 3 * BRIEF_LOAD_MS;
 
 export async function tryShapesFirst(
   hunt: Hunt,

@@ -18,7 +18,7 @@ import { buildMismatch } from '../phases/mismatch.ts';
 import { type AnsweredCall, PROBE_PAUSE_NS, type ServingNodeCounts } from '../phases/probe.ts';
 import { countRequiredNodes, readThroughEachNode, type UnreadableData } from '../phases/replica-reads.ts';
 import { allowsStaleReads } from '../spec/expect.ts';
-import { BULK_CHECK_MS, BULK_LOAD_MS } from '../spec/time-limit.ts';
+import { BRIEF_LOAD_MS, BULK_CHECK_MS, BULK_LOAD_MS } from '../spec/time-limit.ts';
 import { hasBackgroundFaults } from '../spec/world-kind.ts';
 import type { BulkResult } from './findings.ts';
 import { type FailedCall, insist, type ShapeFailure, unlessOk } from './insist.ts';
@@ -35,8 +35,6 @@ const WRONG_KEYS_MAX = 3;
 const SUSPECT_KEYS_MAX = 20;
 /** A stage ends once its clients have had this many failures each, without a success between them. */
 const FAILURES_PER_CLIENT_MAX = 8;
-/** A stage's time in a trial that is only a preflight, which must leave a hunt its budget. */
-const BRIEF_LOAD_MS = 5000;
 const READ_TRIES = 4;
 /** More would only wait in a slow store's queue, until their calls time out. */
 const CLIENTS_MAX = 8;

@@ -18,6 +18,8 @@ const WAITING_PHASES = 3;
 /** The limit for a stage of loading bulk keys, and how long their check may take beyond the recovery time. */
 export const BULK_LOAD_MS = 20_000;
 export const BULK_CHECK_MS = 60_000;
+/** A stage's time in a trial that is only a preflight, which must leave a hunt its budget. */
+export const BRIEF_LOAD_MS = 5000;
 /** A write and a read of each, and deletes and further reads of some. */
 const CALLS_PER_BULK_KEY = 2.5;
 /** Those that try the lengths, and those of the spare keys. */
