@@ -68,11 +68,11 @@ const TABLE: readonly (readonly [Scenario, Shares])[] = [
   [aged,              [BY_NAME, BY_NAME, 0, 0, 0, 0]],
   [firstStart,        [BY_NAME, 0, 0, 0, 0, 0]],
   [pairs,             [ 0,  0, 0,  2, 4, 0]],
-  [lagging,           [ 0,  0, 0,  0, 0, 2]],
+  [lagging,           [ 0,  0, 0,  0, 0, 3]],
   [installs,          [ 0,  0, 0,  0, 0, 2]],
   [changes,           [ 0,  0, 0,  0, 0, 2]],
   [messageTypes,      [ 0,  0, 0,  0, 0, 2]],
-  [lateSnapshots,     [ 0,  0, 0,  0, 0, 1]],
+  [lateSnapshots,     [ 0,  0, 0,  0, 0, 2]],
   [retries,           [ 0,  0, 0,  0, 0, 1]],
 ];
 
