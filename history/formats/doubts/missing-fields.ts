@@ -1,6 +1,6 @@
 /**
- * Refuses a file whose operations all lack their key, value or result, while it has unread fields that may hold them.
- * A verdict without that field would be meaningless.
+ * Refuses a file whose operations all lack their key, value or result, while it has unread fields that may hold them,
+ * or whose keys lack their table. A verdict without that field would be meaningless.
  */
 
 import type { OperationColumns } from '../../columns.ts';
@@ -9,7 +9,8 @@ import { hasRole, isRead, putsValue, returnsFoundValue } from '../../operation-n
 import { addColumnsAdvice } from '../dialect/columns.ts';
 import { type Columns, normaliseName } from '../dialect/field-names.ts';
 import { isGenericStatus, parseOutcome } from '../dialect/vocabulary.ts';
-import { HistoryError } from '../format.ts';
+import { HistoryError, shortJson } from '../format.ts';
+import { addIgnoreAdvice } from './unknown-words.ts';
 import { findPositions, hasContent, isOrdinaryName, splitIntoWords, type UnreadField } from './unread-fields.ts';
 
 const CANDIDATES_MAX = 8;
@@ -20,6 +21,7 @@ const HARMLESS =
 export const isHarmless = (name: string): boolean => HARMLESS.test(normaliseName(name));
 
 const KEY_NAME = /(?:^| )(?:key|queue|topic|channel|stream|partition|lock|mutex)(?: name| id)?$/;
+const NAMESPACE_NAME = /^(?:table|bucket|namespace|keyspace|collection|database|db|tenant)(?:name|id)?$/;
 const OF_ELEMENT_OR_LOCK = /(?:priority|offset|tag|token|fence|owner|holder)$/;
 const isKeyName = (name: string): boolean => KEY_NAME.test(splitIntoWords(name).join(' '));
 /** A logger's text beside reads, but the element beside the calls of a queue. */
@@ -40,6 +42,8 @@ export function requireNoMissingField(
   const fields = unread.filter(({ name }) => !isHarmless(name) || isMessage(name));
   if (fields.length === 0) return;
   const operations = history.objects;
+  for (const field of fields.filter(({ name }) => NAMESPACE_NAME.test(normaliseName(name))))
+    requireOneNamespaceForEachKey(field, operations);
   const isKeyless = operations.every(({ key, f }) => key === null && f !== 'txn');
   const keys = isKeyless ? fields.filter((field) => !isMessage(field.name) && looksLikeKey(field, operations)) : [];
   const taken = [...Object.values(columns), ...fields.map(({ name }) => name).filter(isKeyName)];
@@ -78,6 +82,19 @@ export function requireNoMissingField(
     // A field has one role, and a value's field also holds what reads return.
     .filter(({ names }, at, all) => all.findIndex((other) => String(other.names) === String(names)) === at);
   if (open.length > 0) throw createGapsError(open);
+}
+
+/** The same key in two tables is two objects. */
+function requireOneNamespaceForEachKey({ name, atInvocation }: UnreadField, operations: readonly Operation[]): void {
+  const namespaces = new Map<string, Json>();
+  for (const [at, { key }] of operations.entries()) {
+    const namespace = atInvocation[at];
+    if (key === null || namespace === undefined || (!hasContent(namespace) && namespace !== 0)) continue;
+    const first = namespaces.getOrInsert(JSON.stringify(key), namespace);
+    if (first === namespace) continue;
+    const problem = `key ${shortJson(key)} has the "${name}" ${shortJson(first)}, and also ${shortJson(namespace)}`;
+    throw addIgnoreAdvice(new HistoryError(`${problem}; if those are two objects, put both fields into the key`), name);
+  }
 }
 
 interface Gap {

@@ -244,12 +244,15 @@ export class DocumentParser {
 
   /** An interrupted run may stop in the middle of a row. Without that row, its operation is open or never began. */
   #readLogLine(text: string, line: number): LineRecord | null {
+    if (this.#reader.rest > 0) return readLogRow(text, line);
+    let row: LineRecord | null = null;
     try {
-      return readLogRow(text, line);
+      row = readLogRow(text, line);
     } catch (thrown) {
-      if (!(thrown instanceof HistoryError) || this.#reader.rest > 0) throw thrown;
+      if (!(thrown instanceof HistoryError)) throw thrown;
       this.notes.push(`the log ends in the middle of line ${line}, which was ignored`);
-      return null;
     }
+    if (row === null || !/\d$/.test(text)) return row;
+    throw new HistoryError('the log ends in a number that may be cut off; delete this line, or end it', line);
   }
 }

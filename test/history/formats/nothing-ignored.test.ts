@@ -374,3 +374,11 @@ test('-0 keeps its sign in both exports, and is equal to 0', async () => {
     expect(operations[0]?.value).toBe(-0);
   }
 });
+
+test('a key that occurs in two tables is refused, unless the table is said to mean nothing', async () => {
+  const csv = (table: string) =>
+    `table,process,f,key,value,start,end\nusers,0,write,x,1,0,1\n${table},0,write,x,2,2,3\n`;
+  await expect(readText(csv('orders'))).rejects.toThrow('key "x" has the "table" "users", and also "orders"');
+  expect((await readText(csv('orders'), { columns: 'ignore=table' })).operations).toHaveLength(2);
+  expect((await readText(csv('users'))).operations).toHaveLength(2);
+});
