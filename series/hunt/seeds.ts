@@ -120,9 +120,8 @@ const postponeWhileUrgent = (followUp: FollowUp, search: Search): FollowUp => ({
 
 /**
  * Wraps the executor to abort its jobs at the cutoff. One that may be hanging, although others have ended, is unknown.
- * On processes, a trial that is past its planned time is waiting for the store. A hosted node's trial takes
- * milliseconds, unless the node loops. How long a traced trial takes is not known, so it must have taken half of the
- * budget.
+ * A hosted node's trial takes milliseconds, unless the node loops. Any other trial may be late because the machine is
+ * busy, so it must have overrun its plan by half of the budget. A longer hunt thus leaves a hang to the trial's deadline.
  */
 function applyCutoff(
   cutoff: AbortSignal,
@@ -130,9 +129,13 @@ function applyCutoff(
   executor: JobExecutor<SeedBatch>,
   { tally, budgetMs }: HuntLimits,
 ): JobExecutor<SeedBatch> {
-  const plannedMs = ({ from, branch }: SeedBatch): number => {
-    if (hunt.kind === 'processes') return computePlannedMs(buildSeedSpec(from, hunt), tally.overheadMs);
-    return hunt.kind === 'hosted' ? 0 : (budgetMs ?? Infinity) / 2 + GRACE_MS + estimateBranchMs(branch);
+  const allowedMs = ({ from, branch }: SeedBatch): number => {
+    if (hunt.kind === 'hosted') return 0;
+    const plannedMs =
+      hunt.kind === 'processes'
+        ? computePlannedMs(buildSeedSpec(from, hunt), tally.overheadMs)
+        : GRACE_MS + estimateBranchMs(branch);
+    return plannedMs + (budgetMs ?? Infinity) / 2;
   };
   // The tally lacks the results that wait for a lower seed.
   let hasResult = tally.counted > 0;
@@ -146,7 +149,7 @@ function applyCutoff(
     {
       cutoff,
       onStopped(job, ranMs) {
-        if (hasResult && ranMs > plannedMs(job))
+        if (hasResult && ranMs > allowedMs(job))
           return [summarizeWithoutVerdict({ seed: job.from, world: hunt.world }, 'unknown', because('trial-overdue'))];
         tally.noteStopped(job);
         return [];

@@ -85,6 +85,7 @@ async function withStuckSeed(
 
 it.each([
   [0, 'unknown', []],
+  [45_000, 'pass', [2]],
   [66_000, 'pass', [2]],
 ])(
   'a hunt whose last trial began after %i ms, and has not ended at the cutoff, is %s',
