@@ -59,6 +59,6 @@ function renderGroup(listing: TrialListing, group: FailureGroup): Markup {
     ]);
   return html`<article class="group" id="failure-${fingerprint.id}"><h2>${renderOutcome(fingerprint.outcome, '')} ${formatFailureName(group)}${renderFailureState(state)}</h2>
 <blockquote>${truncate(finding.headline, 500)}</blockquote>
-<p class="note">${count === 0 ? 'No trial is stored' : pluralize(count, 'trial')}${plantedNote}; first ${renderTimestamp(firstSeenAt)}, last ${renderTimestamp(lastSeenAt)} · fingerprint <code>${fingerprint.id}</code></p>
+<p class="note">${count === 0 ? 'No trial is stored' : pluralize(count, 'trial')}${plantedNote}; first ${renderTimestamp(firstSeenAt)}, last ${renderTimestamp(lastSeenAt)} · failure <code>${fingerprint.id}</code></p>
 ${renderList([...lines, count > lines.length ? `and ${formatCount(count - lines.length)} more` : null], 'plain')}</article>`;
 }
