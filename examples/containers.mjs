@@ -1,4 +1,4 @@
-// Hooks for a cluster that already runs in Docker; docs/guides/containers.md sets it up. The client fits store.mjs.
+// Hooks for a cluster that already runs in Docker; docs/guides/your-store.md sets it up. The client fits store.mjs.
 // Tested with local processes and a stand-in for the docker command, not with Docker itself.
 import { execFile } from 'node:child_process';
 import { promisify } from 'node:util';

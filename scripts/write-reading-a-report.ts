@@ -65,8 +65,8 @@ const pagePath = (file: string): string => fileURLToPath(new URL(`../${file}`, i
 
 /** Each page, with the tables that go between its two markers. */
 export const PAGES: readonly (readonly [path: string, tables: () => string])[] = [
-  [pagePath('docs/reference/reports.md'), formatAnomalyTables],
-  [pagePath('docs/reference/raft-checks.md'), formatInvariantTable],
+  [pagePath('docs/reference/anomalies.md'), formatAnomalyTables],
+  [pagePath('docs/reference/nodes.md'), formatInvariantTable],
 ];
 
 /** Replaces the text between a page's markers with `tables`. */

@@ -60,7 +60,7 @@ export function createUnrecognisedError(head: Buffer, signs: SignsOfHistory): Hi
     return new UnrecognisedError('is not a text file, so it cannot be read as a history', 'no text');
   if (/^\s*<(?:!doctype )?html/i.test(text))
     return new UnrecognisedError(
-      "is a web page; Porcupine's has only descriptions of the operations, so write them with json.Marshal: see docs/guides/porcupine.md",
+      "is a web page; Porcupine's has only descriptions of the operations, so write them with json.Marshal: see docs/guides/histories.md",
       'no text',
     );
   const rows = text

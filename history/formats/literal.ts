@@ -40,7 +40,7 @@ const FAILURE_WORD_NOTE =
   'answers that sound like failures, given to the model (for an unknown outcome: --columns info=FIELD:WORD)';
 const NO_RESULTS_NOTE =
   'the file has no result field, so every answer is null; --map can take answers from another field';
-const EMPTY_OBJECTS_HINT = "Go's json.Marshal drops lower-case fields: see docs/guides/porcupine.md#unexported-fields";
+const EMPTY_OBJECTS_HINT = "Go's json.Marshal drops lower-case fields: see docs/guides/histories.md#unexported-fields";
 
 class LiteralCalls implements CallReader {
   readonly #builder: HistoryBuilder;

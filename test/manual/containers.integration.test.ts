@@ -100,7 +100,7 @@ async function startCluster(folder: string): Promise<string[]> {
 }
 
 it('the guide quotes the example', () => {
-  const [, quoted] = /^```js\n(urls: .*?)^```/ms.exec(readFileSync(pathOf('docs/guides/containers.md'), 'utf8')) ?? [];
+  const [, quoted] = /^```js\n(urls: .*?)^```/ms.exec(readFileSync(pathOf('docs/guides/your-store.md'), 'utf8')) ?? [];
   expect(EXAMPLE).toContain(quoted?.replaceAll(/^(?=.)/gm, '  '));
 });
 

@@ -6,7 +6,7 @@ import { join } from 'node:path';
 import { afterAll, expect, it } from 'vitest';
 import { ordealInProcess } from '../cli/in-process.ts';
 
-const page = ['README.md', 'docs/guides/histories.md', 'docs/guides/porcupine.md']
+const page = ['README.md', 'docs/guides/histories.md', 'docs/guides/histories.md']
   .map((name) => readFileSync(new URL(`../../${name}`, import.meta.url), 'utf8'))
   .join('\n');
 const folder = mkdtempSync(join(tmpdir(), 'ordeal-guide-'));

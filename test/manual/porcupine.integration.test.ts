@@ -7,7 +7,7 @@ import { expect, it } from 'vitest';
 import { scratchDirectory } from '../history/scratch.ts';
 import { lacks } from '../needs.ts';
 
-const page = readFileSync(new URL('../../docs/guides/porcupine.md', import.meta.url), 'utf8');
+const page = readFileSync(new URL('../../docs/guides/histories.md', import.meta.url), 'utf8');
 
 const MAIN = `package main
 import ("encoding/json"; "errors"; "os")

@@ -16,7 +16,7 @@ const COLUMNS = [
   ['darwin', 'arm64'],
   ['win32', 'x64'],
 ] as const;
-const page = readFileSync(join(ordealDirectory(), 'docs/reference/platforms.md'), 'utf8');
+const page = readFileSync(join(ordealDirectory(), 'docs/reference/installation.md'), 'utf8');
 const rows = Array.from(page.matchAll(/^\| `(\w+)` \|[^|]+\| (.*) \|$/gm), ([, name, cells = '']) => ({
   name: name as Feature,
   cells: cells.split(' | '),

@@ -1,4 +1,4 @@
-/** The starter map for Go's `json.Marshal` of a Porcupine history. docs/guides/porcupine.md explains the same maps. */
+/** The starter map for Go's `json.Marshal` of a Porcupine history. docs/guides/histories.md explains the same maps. */
 
 import { escapeToOneLine } from '../../../runtime/escape-invisible.ts';
 import { isRecord, type Json } from '../../operation.ts';
@@ -24,7 +24,7 @@ export function buildPorcupineStarter(
   const value = isUserModel ? source : (findPath(FIELD.value) ?? source);
   const result = isUserModel ? 'result' : 'output';
   const head = isUserModel
-    ? "// Your model gets each input and output whole, as in Ordeal's docs/guides/porcupine.md."
+    ? "// Your model gets each input and output whole, as in Ordeal's docs/guides/histories.md."
     : '// For a built-in model, where a cas has the value [expected, new]. With --model FILE, you get another map.';
   const call = `  const call = {
     f: ${f ? `String(${f})` : "'call'"}, // give numbers their names, as in ['get', 'put'][${f ?? `${source}.Op`}]

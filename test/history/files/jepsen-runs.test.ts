@@ -56,7 +56,7 @@ test('a record that is neither an event nor an operation is counted, and a damag
 });
 
 test("Porcupine's page is refused with the way to its operations", async () => {
-  await expect(readText('<!doctype html>\n<html></html>')).rejects.toThrow('docs/guides/porcupine.md');
+  await expect(readText('<!doctype html>\n<html></html>')).rejects.toThrow('docs/guides/histories.md');
 });
 
 test.each([

@@ -23,7 +23,7 @@ export function openLog(): Log {
   const trialLog = join(isSimulatedServer ? '/tmp' : folder, 'trial');
   const recovered = fs.existsSync(log) ? [trialLog, log].flatMap(entriesOf) : [];
   const flag = cutsPower(thisCase) && !isElsewhere ? 'as' : 'a';
-  // On processes, Ordeal names a spared file only if it is open at the cut: see docs/internals/disk-model.md.
+  // On processes, Ordeal names a spared file only if it is open at the cut: see docs/internals/simulator.md.
   if (thisCase.diagnostics === 'synced') fs.openSync(log, 'a');
   return {
     recovered,

@@ -23,7 +23,7 @@ const NAME = 'ordeal.example.org';
 const TOKEN = 'a-token-of-more-than-sixteen';
 
 function buildConfiguration(port: number, upstream: string): string {
-  const guide = readFileSync(new URL('../../../docs/guides/service.md', import.meta.url), 'utf8');
+  const guide = readFileSync(new URL('../../../docs/guides/ci.md', import.meta.url), 'utf8');
   let server = /```nginx\n(.*?)```/s.exec(guide)?.[1] ?? '';
   const changes = { 'listen 443': `listen 127.0.0.1:${port}`, 'http://127.0.0.1:7070': upstream, '/etc/ssl/': '' };
   for (const [from, to] of Object.entries(changes)) {
