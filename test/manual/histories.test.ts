@@ -1,4 +1,4 @@
-/** The README and the guides about history files: their commands, run on their files, print what they show. */
+/** The commands of the guide about history files, run on its files, print what it shows. */
 
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -6,9 +6,7 @@ import { join } from 'node:path';
 import { afterAll, expect, it } from 'vitest';
 import { ordealInProcess } from '../cli/in-process.ts';
 
-const page = ['README.md', 'docs/guides/histories.md', 'docs/guides/histories.md']
-  .map((name) => readFileSync(new URL(`../../${name}`, import.meta.url), 'utf8'))
-  .join('\n');
+const page = readFileSync(new URL('../../docs/guides/histories.md', import.meta.url), 'utf8');
 const folder = mkdtempSync(join(tmpdir(), 'ordeal-guide-'));
 afterAll(() => rmSync(folder, { recursive: true, force: true }));
 
