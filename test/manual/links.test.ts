@@ -88,8 +88,10 @@ it('every source path that a page names exists', () => {
   expect(findInFiles(pages, findDeadSourcePaths)).toEqual([]);
 });
 
-it('the index lists every page of the manual', () => {
-  const indexed = linksOf('docs/README.md', read('docs/README.md')).map(({ path }) => path);
+it('the index lists every page of the manual, and the findings list their own', () => {
+  const indexed = ['docs/README.md', 'docs/findings.md']
+    .flatMap((index) => linksOf(index, read(index)))
+    .map(({ path }) => path);
   expect(pages.filter((page) => /^docs\/\w+\//.test(page) && !indexed.includes(page))).toEqual([]);
 });
 
