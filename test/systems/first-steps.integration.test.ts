@@ -1,4 +1,4 @@
-/** docs/guides/your-store.md and own-workload.md: their files work, and the first commands lead to a report. */
+/** docs/guides/your-store.md and workloads.md: their files work, and the first commands lead to a report. */
 
 import { existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -17,7 +17,7 @@ afterAll(() => rmSync(folder, { recursive: true, force: true }));
 const examplesIn = (guide: string): string[] =>
   [...readFileSync(`docs/guides/${guide}`, 'utf8').matchAll(/```js\n(.*?)```/gs)].map(([, code]) => code ?? '');
 const [system = ''] = examplesIn('your-store.md');
-const workload = examplesIn('own-workload.md').find((code) => code.includes("name: 'orders'")) ?? '';
+const workload = examplesIn('workloads.md').find((code) => code.includes("name: 'orders'")) ?? '';
 
 function writeProjectFile(name: string, text: string): string {
   writeFileSync(path.join(folder, name), text);
