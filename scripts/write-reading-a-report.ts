@@ -1,5 +1,5 @@
 /**
- * Regenerates the anomaly tables in two documentation pages from the definitions that reports use.
+ * Regenerates the anomaly tables of the manual from the definitions that reports use.
  * Run `node scripts/write-reading-a-report.ts`. A test fails when the tables are out of date.
  */
 
@@ -9,7 +9,6 @@ import { ISOLATION_KINDS } from '../checker/explain/kinds/isolation.ts';
 import { LOG_KINDS } from '../checker/explain/kinds/logs.ts';
 import { OBJECT_KINDS } from '../checker/explain/kinds/objects.ts';
 import { REGISTER_KINDS } from '../checker/explain/kinds/registers.ts';
-import { INVARIANTS } from '../checker/explain/kinds/system.ts';
 import { TRANSACTION_KINDS } from '../checker/explain/kinds/transactions.ts';
 import { WATCH_KINDS } from '../checker/explain/kinds/watches.ts';
 import { ANOMALY_KINDS, type AnomalyKindName } from '../checker/explain/kinds.ts';
@@ -52,11 +51,6 @@ function buildAnomalyRow(name: AnomalyKindName): readonly (readonly string[])[] 
   return [[[name, ...mergedKinds].map((kind) => ANOMALY_KINDS[kind].title).join('<br>'), ANOMALY_KINDS[name].meaning]];
 }
 
-function formatInvariantTable(): string {
-  const rows = Object.entries(INVARIANTS).map(([name, { title, meaning }]) => [name, title, meaning]);
-  return formatTable(['invariant', 'in a report', 'what it means'], rows);
-}
-
 function formatTable(head: readonly string[], rows: readonly (readonly string[])[]): string {
   return [head, head.map(() => '---'), ...rows].map((cells) => `| ${cells.join(' | ')} |\n`).join('');
 }
@@ -66,7 +60,6 @@ const pagePath = (file: string): string => fileURLToPath(new URL(`../${file}`, i
 /** Each page, with the tables that go between its two markers. */
 export const PAGES: readonly (readonly [path: string, tables: () => string])[] = [
   [pagePath('docs/reference/anomalies.md'), formatAnomalyTables],
-  [pagePath('docs/reference/nodes.md'), formatInvariantTable],
 ];
 
 /** Replaces the text between a page's markers with `tables`. */

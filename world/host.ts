@@ -16,17 +16,11 @@ import type { NodeId } from './world.ts';
  * any bytes that it is given when the call returns. Whatever a node finds at its start is durable.
  */
 export interface Disk {
-  /** Lists the files. May be called only while the node is being constructed, before it writes. */
+  /** Lists the files. Only while the node starts, before it writes. */
   list(): readonly string[];
-  /**
-   * Reads a whole file, or returns null if it is missing. May be called only while the node is being constructed,
-   * before it writes.
-   */
+  /** Reads a whole file, or returns null if it is missing. Only while the node starts, before it writes. */
   read(name: string): Uint8Array | null;
-  /**
-   * Cuts off a torn tail by shortening a file, immediately and durably. Ignores a missing or shorter file. Only during
-   * construction.
-   */
+  /** Shortens a file at once and durably. Ignores a missing or shorter file. Only while the node starts. */
   truncate(name: string, length: number): void;
   /** Appends to a file, creating it. Nothing is durable before `sync`. */
   append(name: string, bytes: Uint8Array): void;
@@ -60,10 +54,7 @@ export type LogLevel = 'debug' | 'info' | 'warn' | 'error';
 
 /** Services available to every node, built-in or user-written (systems/define/hosted/node.ts). */
 export interface NodeHost {
-  /**
-   * Nanoseconds on the node's own monotonic clock, an integer. It may drift, and the nemesis may make it jump either
-   * way.
-   */
+  /** Nanoseconds on the node's own monotonic clock, an integer. Faults may make it drift, or jump either way. */
   now(): number;
   /**
    * Calls `fire` once, after `delayNs` on the node's own clock. Setting that clock ends the wait early: pending timers

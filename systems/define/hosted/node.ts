@@ -67,10 +67,9 @@ export interface NodeDefinition<O extends OptionDefaults = OptionDefaults, State
   /** Called each time the node starts, and returns its handlers. Only its disk survives a restart. */
   start(host: DefinedHost<O>): Handlers<State>;
   /**
-   * Rules over all running nodes, by name, checked after every simulated event. Each receives a list of
-   * `{ id, state }`, and returns a description of the violation, as in `isBad && 'what is wrong'`. It holds if it
-   * returns `undefined`, `null`, `false`, `0` or `''`. Anything else, such as `true`, makes the trial broken. Define
-   * them after `start`, so that TypeScript can infer the state's type.
+   * Rules by name, checked after every simulated event. Each receives a list of `{ id, state }` for the running nodes.
+   * It returns a description of the violation, or a falsy value, as in `isBad && 'what is wrong'`. Define them after
+   * `start`, so that TypeScript can infer the state's type.
    */
   readonly invariants?: {
     readonly [name: string]: (
