@@ -38,15 +38,9 @@ export interface System<O extends OptionDefaults = OptionDefaults> {
   readonly name: string;
   /** A one-line description, shown in lists. */
   readonly summary?: string;
-  /**
-   * Size of the cluster, from 1 to 9, unless `--nodes` says otherwise. Default: as many as `urls`, or 3; a hunt also
-   * tries 5.
-   */
+  /** Size of the cluster, from 1 to 9. Default: as many as `urls`, or 3; a hunt also tries 5. */
   readonly nodes?: number;
-  /**
-   * The members that `command` writes out, if it does not use `peers`. A trial with other nodes outside the cluster
-   * then cannot pass.
-   */
+  /** The members that `command` writes out, if it does not use `peers`. Any other node must then serve a client. */
   readonly namedNodes?: readonly string[];
   /** In place of `nodes` and `command`, for nodes of several kinds: `{ db: { … }, web: { count: 2, … } }`. */
   readonly roles?: { readonly [name: string]: Role<O> };
@@ -57,24 +51,23 @@ export interface System<O extends OptionDefaults = OptionDefaults> {
   readonly options?: O;
 
   /**
-   * A node's program and arguments, or several programs if the node has several processes. Ordeal starts the node in
-   * its own directory, kills, pauses and restarts it, and saves its output. Words that begin with `./` or `../` are
-   * relative to the system file. Programs must stay in the foreground.
+   * A node's program and arguments, or several programs. They run in the node's directory, and must stay in the
+   * foreground. Words that begin with `./` or `../` are relative to the system file.
    */
   command?(node: Node<O>): Command | readonly Program[];
   /**
-   * Names of the ports of a node, if it listens on several. Clients use the first. With `network: 'namespaces'` they
-   * may have fixed numbers: `{ client: 2379, peer: 2380 }`.
+   * Names of a node's ports. Clients use the first. With namespaces, they may have fixed numbers: `{ client: 2379,
+   * peer: 2380 }`.
    */
   readonly ports?: readonly [string, ...string[]] | { readonly [name: string]: number };
   /**
-   * Use `'namespaces'` if nodes use UDP or find each other's addresses by themselves, so that proxies cannot link them.
-   * Each node then has its own address and host name. `trial()` needs the system as a file. Default: `'proxies'`.
+   * With `'namespaces'`, each node has its own address and host name, and `trial()` needs the system as a file.
+   * Default: `'proxies'`.
    */
   readonly network?: 'proxies' | 'namespaces';
   /**
-   * True if a node runs a program with setuid, setgid or a file capability, such as `sudo`. Ordeal then does not watch
-   * the nodes' connections, and a pass with network faults has that as a gap.
+   * True if a node runs a program with setuid, setgid or a file capability, such as `sudo`. Ordeal then cannot notice
+   * connections that bypass its proxies.
    */
   readonly needsSetuid?: boolean;
   /**
@@ -82,19 +75,11 @@ export interface System<O extends OptionDefaults = OptionDefaults> {
    * Default: the first port accepts connections.
    */
   ready?(node: Node<O>): unknown;
-  /**
-   * How long a node may take to become ready, unless `--start-time` says otherwise. Default: 30 s; 60 s with `urls`.
-   */
+  /** How long a node may take to become ready. Default: 30 s; 60 s with `urls`. */
   readonly startMs?: number;
-  /**
-   * With `'one-by-one'`, each node's first start waits until the node before it is ready. Restarts never wait. Default:
-   * `'together'`.
-   */
+  /** With `'one-by-one'`, each node's first start waits until the node before it is ready. Default: `'together'`. */
   readonly startOrder?: 'together' | 'one-by-one';
-  /**
-   * In place of `command`: the addresses of a running cluster, one per node. Ordeal starts and stops nothing there, and
-   * each trial gives its keys a unique prefix.
-   */
+  /** In place of `command`: the addresses of a running cluster, one per node. */
   readonly urls?: readonly string[];
   /** Like `urls`, but derived from the options. Return `undefined` to start a cluster with `command`. */
   urlsGiven?(options: OptionValues<O>): readonly string[] | undefined;
@@ -119,37 +104,31 @@ export interface System<O extends OptionDefaults = OptionDefaults> {
    */
   readonly holdMs?: number | { of(options: OptionValues<O>): number }['of'];
 
-  /**
-   * The version of the store, shown at the head of each report. A function is called once with a node, after `prepare`.
-   */
+  /** The store's version, for reports. A function is called with a node, after `prepare`. */
   readonly version?: string | { ask(node: Node<O>): string | Promise<string> }['ask'];
   /**
-   * How long the store usually takes to replace a lost leader; 0 if it never does. A function receives the options.
-   * Long faults and the default `--time` follow from it.
+   * How long the store usually takes to replace a lost leader; 0 if it never does. The lengths of faults and trials
+   * follow from it. A function receives the options.
    */
   readonly failoverMs?: number | { of(options: OptionValues<O>): number }['of'];
   /**
-   * How long the store may take to serve while no fault is active, unless `--recovery-time` says otherwise. Default: 30
-   * s, or three failovers if that is longer.
+   * How long the store may take to serve while no fault is active. Default: 30 s, or three failovers if that is longer.
    */
   readonly recoveryMs?: number;
   /**
    * True if only `fsync`, `fdatasync` or `O_SYNC` make the store's data durable. The default nightly run then cuts the
-   * power, and a cut on processes also counts where Ordeal cannot see `sync` and `syncfs`.
+   * power.
    */
   readonly syncsWithFsync?: boolean;
   /**
-   * False if the store never takes a checkpoint or a snapshot, and never compacts. Reruns then need none to show that a
-   * crash is fixed.
+   * False if the store never takes a checkpoint or a snapshot, and never compacts. Replays then need none to show that
+   * a crash is fixed.
    */
   readonly hasCheckpoints?: boolean;
   /** What an operator would do once all faults are healed, such as bootstrapping a cluster that has lost its quorum. */
   afterHealing?(cluster: Cluster<O>): unknown;
 
-  /**
-   * A node's own view of its role. It is polled five times a second. Faults aim at the role `'leader'`, and reports
-   * show all roles.
-   */
+  /** A node's own view of its role, which is polled often. It lets faults aim at the leader. */
   status?(node: Node<O>): NodeReport | Promise<NodeReport>;
   /**
    * True if `status` gives a Raft role and term, both from one instant. Two leaders of one term are then a violation,
@@ -167,13 +146,13 @@ export interface System<O extends OptionDefaults = OptionDefaults> {
    */
   readonly leaderOnly?: boolean | 'writes';
   /**
-   * What the store takes: `{ keyBytes: 250, valueBytes: 1000, keyCount: 5000 }`. `valueBytes: 0` means only numbers.
-   * Without a limit, keys and values may be texts, long and many.
+   * The longest keys and values that the store takes, and the most keys. Without a limit, they may be texts, long and
+   * many.
    */
   readonly limits?: Limits;
   /**
-   * What an administrator can ask of the store, for the faults that need it. Each function must throw if it is
-   * refused. It mostly gets the leader, but any node may be asked to compact or to change the members.
+   * What an administrator can ask of the store. Each function must throw if it is refused. Any node may be asked to
+   * compact or to change the members.
    */
   readonly admin?: {
     /** Makes `joining` a member. The faults `membership` and `wipe` need `add`, `remove` and `status`. */
@@ -197,13 +176,10 @@ export interface System<O extends OptionDefaults = OptionDefaults> {
   time?(node: Node<O>): number | Date | Promise<number | Date>;
   /** Faults of your own, by the names that `--faults` takes. */
   readonly faults?: { readonly [name: string]: OwnFault<O> };
-  /**
-   * Built-in faults that do not apply, each with the reason: `{ power: 'it keeps no files' }`. `--faults all` leaves
-   * them out.
-   */
+  /** Built-in faults that do not apply, each with the reason: `{ power: 'it keeps no files' }`. */
   readonly unsupportedFaults?: { readonly [name: string]: string };
 
-  /** Ends a node of a running cluster abruptly. Each of these hooks returns when it is done. */
+  /** Ends a node of a running cluster abruptly. */
   kill?(node: Node<O>): unknown;
   /** Starts a killed node again. */
   restart?(node: Node<O>): unknown;
@@ -217,8 +193,8 @@ export interface System<O extends OptionDefaults = OptionDefaults> {
    */
   cut?(links: readonly { readonly from: Node<O>; readonly to: Node<O> }[]): unknown;
   /**
-   * Whether the node `from` can reach the node `to` now, which shows that `cut` works. Throwing, hanging, `false` and
-   * a `fetch` response that is not ok all mean no.
+   * Whether the node `from` can reach the node `to`, which shows that `cut` works. Throwing, hanging, `false` and a
+   * `fetch` response that is not ok all mean no.
    */
   reaches?(link: { readonly from: Node<O>; readonly to: Node<O> }): unknown;
 }
@@ -235,7 +211,7 @@ export interface Role<O extends OptionDefaults = OptionDefaults>
   extends Pick<System<O>, 'command' | 'ready' | 'startOrder' | 'prepare' | 'joinStep' | 'status' | 'time'> {
   /** How many nodes have this role. All roles together may have 24. Default: 1. */
   readonly count?: number;
-  /** The roles that it depends on. Its first start waits until they are ready; restarts never wait. */
+  /** The roles that must be ready before its first start. */
   readonly after?: readonly string[];
   /** True if clients connect to its nodes. At least one role must take clients. Default: `false`. */
   readonly clients?: boolean;
@@ -243,10 +219,7 @@ export interface Role<O extends OptionDefaults = OptionDefaults>
    * False if it keeps no data in its directory, so that `power`, `disk` and `flip` do not aim at it. Default: `true`.
    */
   readonly disk?: boolean;
-  /**
-   * Names of each node's ports; `[]` if it listens on none. A node without a port is ready once it has called another,
-   * or after 2 s. Default: the system's.
-   */
+  /** Names of each node's ports; `[]` if it listens on none. Default: the system's. */
   readonly ports?: readonly string[] | { readonly [name: string]: number };
 }
 
@@ -288,7 +261,7 @@ export interface ClientAccess {
   readonly urls: readonly string[];
   /**
    * Call this with a node's name when the client switches to it, so that the history names the node that answered.
-   * After a redirect, pass the final URL, which counts for this operation only.
+   * After a redirect, pass the final URL.
    */
   turnsTo(node: string): void;
 }
@@ -403,7 +376,7 @@ export interface Node<O extends OptionDefaults = OptionDefaults> {
   readonly joins?: readonly string[] | undefined;
   /** The last thousand lines that it has written since its latest start, for `ready`. */
   readonly output: string;
-  /** True if the trial has the fault `power` or `disk`, so that it matters what the node syncs. */
+  /** True if the trial has the fault `power` or `disk`. */
   readonly syncsMatter?: boolean;
   /** An identifier unique to this trial, for naming tables and topics in a shared cluster. */
   readonly trial: string;
@@ -430,7 +403,7 @@ export interface Program {
   readonly command: readonly (string | number)[];
   /** Added to Ordeal's own environment. A value of `undefined` removes the variable. */
   readonly environment?: { readonly [name: string]: string | number | undefined };
-  /** Node's name for `environment`. */
+  /** The same as `environment`. */
   readonly env?: { readonly [name: string]: string | number | undefined };
 }
 

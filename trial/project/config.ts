@@ -111,16 +111,14 @@ const matrixSchema = z.strictObject({
     .max(1000)
     .nullable()
     .default(null)
-    .describe(
-      'Trials per combination, regardless of the budget. With null, the combinations take turns until the budget is used up.',
-    ),
+    .describe('Trials per item, regardless of the budget. With null, the items take turns until it is used up.'),
 });
 
 const canaryFieldsSchema = z.strictObject({
   bug: bug.optional().describe('A planted bug of the built-in cluster that must be found; `ordeal bugs` lists them.'),
   ...targetFields,
   workload: workload.optional().describe('What clients do: a name or a file.'),
-  time: duration.optional().describe('How long each try runs.'),
+  time: duration.optional().describe('How long each trial runs.'),
   expect: z
     .literal('violation')
     .default('violation')
@@ -159,7 +157,7 @@ const expectedFailureSchema = z.strictObject({
   failure: z
     .string(FAILURE_ID_ADVICE)
     .regex(/^[0-9a-f]{12}$/, FAILURE_ID_ADVICE)
-    .describe('The id that a nightly run shows with the violation, in quotes.'),
+    .describe('The failure id, in quotes.'),
   reason: z.string().trim().min(1).max(500).describe('Why it is not fixed yet, or where it is tracked.'),
   until: z
     .string()
@@ -200,7 +198,7 @@ export const configSchema = z.strictObject({
     .array(canarySchema)
     .max(100)
     .optional()
-    .describe("Trials that must fail, to show that the checks still work. Default: the system's own, if it has any."),
+    .describe("Trials that must fail, to show that bugs are still found. Default: the system's own, if it has any."),
   matrices: z
     .array(matrixSchema)
     .max(50)
@@ -213,18 +211,11 @@ export const configSchema = z.strictObject({
         .min(0)
         .max(1)
         .optional()
-        .describe(
-          'The share of the budget that is reserved for hunting; 0 for no hunt. Default: up to 0.75 if the hunt can use the simulator, otherwise 0.25; 0.6 for the built-in cluster.',
-        ),
+        .describe('The share of the budget for hunting; 0 for no hunt. Default: 0.25 to 0.75, to suit the system.'),
       time: duration
         .optional()
         .describe('The longest that a trial may last. Default: `5s`; on processes, longer if failovers are slow.'),
-      world: z
-        .enum(WORLD_NAMES)
-        .optional()
-        .describe(
-          'Where it hunts. Default: both for servers and Maelstrom nodes that the simulator can run; the simulator for hosted nodes.',
-        ),
+      world: z.enum(WORLD_NAMES).optional().describe('Where it hunts. Default: as for `ordeal hunt`.'),
       faults: z
         .array(fault)
         .max(50)
