@@ -74,7 +74,7 @@ const GROUPS: { readonly [group: string]: { readonly [name: string]: GroupEntry 
       load: async () => (await import('./shrink/command.ts')).createShrinkCommand,
     },
     repro: {
-      summary: 'run a recorded trial again, to see whether it still fails',
+      summary: 'replay a failure or a trial, to see whether it still fails',
       load: async () => (await import('./repro/command.ts')).createReproCommand,
     },
     export: {

@@ -51,6 +51,6 @@ export function describeShrunkTrial(database: ResultsDatabase, id: string): Shru
 /** Says why a simulated trial that has ended runs again. Null for other events. */
 export function describeRerun(event: TrialEvent): string | null {
   if ('environmentRerun' in event)
-    return `finding the environment variables that it needs (rerun ${event.environmentRerun})`;
+    return `finding the environment variables that it needs (replay ${event.environmentRerun})`;
   return 'readsStacks' in event ? 'reading its stacks and writing its report' : null;
 }

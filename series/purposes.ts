@@ -93,9 +93,10 @@ export const isCounted = (trial: TrialSummary): boolean => effectOf(trial) === '
 export const compareCountedFirst = (a: TrialSummary, b: TrialSummary): number =>
   Number(isCounted(b)) - Number(isCounted(a)) || a.seed - b.seed;
 
-/** "seed 7", or "planning trial". */
+/** "seed 7", "replay", or "planning trial". */
 export function formatTrialName(trial: TrialSummary): string {
   const purpose = purposeOf(trial);
   if (purpose === 'seed') return `${trial.isBranch ? 'branch of ' : ''}seed ${trial.seed}`;
-  return `${purpose === 'confirmation' ? 'rerun' : purpose} trial`;
+  if (purpose === 'repeat' || purpose === 'confirmation') return 'replay';
+  return `${purpose === 'calibration' ? 'planning' : purpose} trial`;
 }

@@ -19,7 +19,7 @@ export function describeProgress(run: NightlyRun): string | null {
   if (!isRunning(run)) return null;
   const checks = run.items.filter((item) => !isCarried(item));
   const done = checks.filter(({ state }) => state === 'done').length;
-  return `Nightly run of ${run.id} is running: ${formatCount(done)} of ${pluralize(checks.length, 'check')} done.`;
+  return `Nightly run of ${run.id} is running: ${formatCount(done)} of ${pluralize(checks.length, 'item')} done.`;
 }
 
 export class NightlyRunCache {

@@ -129,9 +129,9 @@ export class TrialService {
   rerunTrial(id: string): Job {
     const trial = this.getTrial(id);
     if (isImportedHistory(trial) || trial.spec === null)
-      throw new Problem(409, 'not-ours', `trial ${id} is an imported history: it can be judged, but not rerun`);
+      throw new Problem(409, 'not-ours', `trial ${id} is an imported history: it can be judged, but not replayed`);
     if (isReplTrial(trial))
-      throw new Problem(409, 'not-ours', `trial ${id} was typed by hand: it can be judged, but not rerun`);
+      throw new Problem(409, 'not-ours', `trial ${id} was typed by hand: it can be judged, but not replayed`);
     const { database, offers, definitions } = this.parts;
     // This refuses a trial whose system the service does not offer.
     const { spec } = resolveRequest(trial.spec, offers, definitions, 'record');

@@ -21,7 +21,7 @@ export function wilsonInterval(found: number, tries: number): { readonly low: nu
   return { low: found === 0 ? 0 : centre - halfWidth, high: found === tries ? 1 : centre + halfWidth };
 }
 
-/** Formats a rate with its confidence interval, e.g. "3 of 20 runs, 15 %, 95 % CI 5–36 %". The noun is optional. */
+/** Formats a rate with its confidence interval, e.g. "3 of 20 replays, 15 %, 95 % CI 5–36 %". The noun is optional. */
 export function describeRate(found: number, tries: number, noun = ''): string {
   const percent = (share: number): string => String(Math.round(share * 100));
   const { low, high } = wilsonInterval(found, tries);
@@ -61,7 +61,7 @@ export function sumReproRates(counts: readonly ReproCount[]): ReproRate[] {
  * reruns.
  */
 export function describeReproRate({ oracle, tries, same, other }: ReproRate): string {
-  const rate = describeRate(same, tries, 'run');
+  const rate = describeRate(same, tries, 'replay');
   if (oracle === null) return `no failure again in ${rate}`;
   return `failed again in ${rate}${other === 0 ? '' : `; ${other} failed differently`}`;
 }

@@ -73,11 +73,11 @@ export function parseSpecForJudging(trial: TrialRow & WithDefinitions): Complete
 /** The complete spec of a recorded trial. Throws InputError if it is missing or this version cannot run it. */
 export function parseStoredSpec(trial: Pick<TrialRow, 'id' | 'spec' | 'workload'> & WithDefinitions): CompleteSpec {
   if (trial.spec === null || historySourceOf(trial) !== null)
-    throw new InputError(`trial ${trial.id} is a history without a spec: it can be judged, not run again`);
+    throw new InputError(`trial ${trial.id} is a history without a spec: it can be judged, but not replayed`);
   try {
     return parseSpec({ ...(trial.spec as object), definitions: trial.definitions });
   } catch (error) {
-    if (error instanceof InputError) throw new InputError(`trial ${trial.id} can't be run again: ${error.message}`);
+    if (error instanceof InputError) throw new InputError(`trial ${trial.id} can't be replayed: ${error.message}`);
     throw error;
   }
 }

@@ -182,7 +182,7 @@ function buildReproCommands(database: ResultsDatabase, id: string, bundle: strin
     command: formatNextStep('found', ...trialArgs),
     expect: isSimulated(trial)
       ? trial.outcome === 'violation' && hasReason(parseStoredVerdict(trial), 'program-unrepeatable')
-        ? 'a similar trial: a second run differed, because the program reads something that the simulator does not control'
+        ? 'a similar trial: a replay differed, because the program reads something that the simulator does not control'
         : `exactly the same trial, event by event${condition}`
       : rate === undefined
         ? PROCESSES_REPRO[trial.outcome === 'violation' ? 'violation' : 'other']
@@ -218,14 +218,14 @@ function buildReplayCommands(trial: TrialRow): SuggestedCommand[] {
 }
 
 const PROCESSES_SHRINK =
-  'the operations that contradict each other, then a smaller trial with the same failure; the search reruns the trial for several minutes';
+  'the operations that contradict each other, then a smaller trial with the same failure; the search replays the trial for several minutes';
 
 /**
  * Scheduling on real processes differs between runs, and a single trial cannot show how often that changes the outcome.
  */
 const PROCESSES_REPRO = {
-  violation: `runs the same plan ${PROCESS_TRIES} times and counts how often this failure recurs; not counted yet`,
-  other: 'the same plan, run again; timing varies, so the outcome may differ',
+  violation: `replays the same plan ${PROCESS_TRIES} times and counts how often this failure recurs; not counted yet`,
+  other: 'a replay of the same plan; timing varies, so the outcome may differ',
 };
 
 /** The command that checks the history again in the same way. There is none if the model was an object in a test. */

@@ -201,7 +201,7 @@ function suggestRemedy({ tally, preflightError }: HuntResult, { queue, budget, s
   if (tally.gaveUp) return 'the hunt gave up, because it began with broken seeds';
   if (tally.hardlyServed) return HARDLY_SERVED_MESSAGE;
   if (tally.trials === 0 && queue !== undefined) return 'no worker finished a trial';
-  if (tally.ok === 0 && preflightError !== undefined) return `no seed was served; in the preflight, ${preflightError}`;
+  if (tally.ok === 0 && preflightError !== undefined) return `no seed was served; before any fault, ${preflightError}`;
   if (tally.trials === 0 && !tally.interrupted && budget !== undefined)
     return 'no trial ended within the budget: give a longer --budget, or see with `ordeal run` whether the start hangs';
   if (tally.outcome !== 'vacuous' || tally.outcomes.pass === 0) return null;
@@ -274,8 +274,8 @@ function describeNeededFaults(stored: DescribedFind | undefined): string {
     return hadNoFault || shrunk?.after.faults === 0 ? 'no fault' : 'not known, because it was found on processes';
   }
   return experiment === undefined || experiment.isCutShort
-    ? 'not known, because the reruns did not finish; `ordeal shrink` makes them'
-    : 'not known, because the reruns were inconclusive';
+    ? 'not known, because the replays did not finish; `ordeal shrink` makes them'
+    : 'not known, because the replays proved nothing';
 }
 
 function describeFind(find: TrialSummary, result: HuntResult, flags: HuntFlags): Result {

@@ -36,7 +36,7 @@ export function createNightlyProgress(flags: {
       const ids = new Set(done.flatMap(({ fingerprint, isExpected }) => (isExpected ? [] : (fingerprint?.id ?? []))));
       const failures = ids.size === 0 ? undefined : pluralize(ids.size, 'failure');
       const running = items.find(({ state }) => state === 'running');
-      totals = `${done.length} of ${pluralize(items.length, 'check')} done, ${failures ?? 'no failure'}`;
+      totals = `${done.length} of ${pluralize(items.length, 'item')} done, ${failures ?? 'no failure'}`;
       line.show(() => (running === undefined ? totals : `${totals}; ${running.id}`), failures);
     },
     onProgress: ({ id }, text) => line.show(() => `${totals}; ${id}: ${text}`),

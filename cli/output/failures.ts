@@ -35,7 +35,7 @@ export function describeReduction({ before, after, endedEarly, change }: ShrunkF
 }
 
 export const describeEarlyEnd = (end: EarlyEnd): string =>
-  `the search ended early, ${end.cause === 'time' ? 'for lack of time' : `at its limit of tries for “${end.step}”`}`;
+  `the search ended early, ${end.cause === 'time' ? 'for lack of time' : `at its limit of replays for “${end.step}”`}`;
 
 export function listViolations({ finds }: Tally, resultsFolder: string): Result[] {
   return [...finds.keys()].flatMap((trial) => {

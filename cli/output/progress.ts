@@ -67,7 +67,7 @@ export const formatElapsed = (startedAtMs: number): string => `${Math.round((Dat
 export function printPreflightError(error: string, { quiet }: ProgressFlags): void {
   if (quiet) return;
   if (process.stderr.isTTY) process.stderr.write(ERASE_LINE);
-  printStderr(`the preflight is still trying: ${error}\n`);
+  printStderr(`the trial's first calls are still failing: ${error}\n`);
 }
 
 /** Returns a listener that shows a trial's progress on `line`, with the rate since its previous call. */

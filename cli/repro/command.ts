@@ -68,7 +68,7 @@ interface ReproFlags extends BisectFlags {
 }
 
 const EXAMPLES: readonly HelpExample[] = [
-  { command: 'ordeal repro latest', explanation: 'Run the latest trial again, event by event if it was simulated' },
+  { command: 'ordeal repro latest', explanation: 'Replay the latest trial, event by event if it was simulated' },
   {
     command: 'ordeal repro latest --tries 20',
     explanation: 'On processes, measure the failure rate and add it to the report',
@@ -87,7 +87,7 @@ const EXAMPLES: readonly HelpExample[] = [
     command: 'ordeal repro ~/Downloads/ordeal-nightly-1.zip',
     explanation: 'Reproduce each violation of a nightly run with this copy of the project',
   },
-  { command: 'ordeal repro spec.json', explanation: 'Run a spec once as a baseline, then compare reruns with it' },
+  { command: 'ordeal repro spec.json', explanation: 'Run a spec once as a baseline, then compare replays with it' },
   { command: 'ordeal repro history.edn', explanation: 'Judge a history again, without running anything' },
   {
     command: 'ordeal repro failure.ordeal --bisect-from v1.2',
@@ -96,31 +96,29 @@ const EXAMPLES: readonly HelpExample[] = [
 ];
 
 const HELP_NOTES = `
-If the recorded trial no longer fails, the trial that it was shrunk from runs too, and then nearby seeds of both. The
-exit code is 1 if any run shows a violation, and 0 if the failure is gone. It is 3 if too few runs could have failed,
-because they lacked the failure's faults or operations. It is 4 if the record was modified, its verdict has changed, or
-a simulated trial did not reproduce with the same code.
-It is 2 if no run fails, but the code is still the one that failed, or --world names the other world. Neither
+If the recorded trial no longer fails, the trial that it was shrunk from is replayed too, and then nearby seeds of both.
+The exit code is 1 if any replay shows a violation, and 0 if the failure is gone. It is 3 if too few replays could have
+failed, because they lacked the failure's faults or operations. It is 4 if the record was modified, its verdict has
+changed, or a simulated trial did not reproduce with the same code.
+It is 2 if no replay fails, but the code is still the one that failed, or --world names the other world. Neither
 shows that the failure is fixed.
 With --bisect-from, it is 0 if the commit was found, and 2 if not.`;
 
 export function createReproCommand(setExitCode: (exitCode: number) => void): Command {
   const command = addRerunFlags(new Command('repro'))
-    .description(
-      'judge a recorded trial again, then run it again: exactly in the simulator, several times on processes',
-    )
+    .description('judge a recorded trial again, then replay it: exactly in the simulator, several times on processes')
     .argument(
       '<trial>',
       'name of a trial, "latest", id of a failure, a bundle, the folder of a nightly run, a zip of either, a spec file, or a history file',
     )
     .option(
       '--tries <n>',
-      `runs of the recorded trial itself; nearby seeds may follow (default: 1 in the simulator; on processes, from the known failure rate, or ${PROCESS_TRIES})`,
+      `replays of the recorded trial itself; nearby seeds may follow (default: 1 in the simulator; on processes, from the known failure rate, or ${PROCESS_TRIES})`,
       parseIntegerFlag,
     )
     .option(
       '--without <faults>',
-      'run it without these kinds of faults too, one at a time; "each": all of them',
+      'replay it without these kinds of faults too, one at a time; "each": all of them',
       parseListFlag,
     )
     .addOption(
@@ -128,7 +126,7 @@ export function createReproCommand(setExitCode: (exitCode: number) => void): Com
         .choices(WORLD_NAMES)
         .conflicts(['without', 'bisect']),
     )
-    .option('--threads <n>', 'the most runs at once (default: 1)', parseThreadsFlag)
+    .option('--threads <n>', 'the most replays at once (default: 1)', parseThreadsFlag)
     .addOption(
       new Option(
         '--bisect-from <commit>',
@@ -215,7 +213,9 @@ async function reproduceInput(reference: string, flags: ReproFlags): Promise<num
 async function rejudgeFile(file: string, flags: ReproFlags): Promise<number> {
   if (flags.debug) throw new InputError(`--debug: ${file} is a history, so there is nothing to replay`);
   if (flags.tries !== undefined || flags.without !== undefined || flags.world !== undefined)
-    throw new InputError(`${file} is a history: it can be judged again, not run again (--tries, --without, --world)`);
+    throw new InputError(
+      `${file} is a history: it can be judged again, but not replayed (--tries, --without, --world)`,
+    );
   const checked = await checkFile(file, (await resolveJudgeFlags(flags)).options);
   if (flags.json) printJson(buildCheckedFileJson(checked));
   else {
@@ -226,7 +226,7 @@ async function rejudgeFile(file: string, flags: ReproFlags): Promise<number> {
       headline: formatVerdict(outcome, `the history ${file}${error === null ? `, by the model ${model}` : ''}`),
       notes: [
         ['why', error],
-        ['record', `${ops} operations; a history has no spec, so there is nothing to run again`],
+        ['record', `${ops} operations; a history has no spec, so there is nothing to replay`],
       ],
       // `check` explains an answer, and has the flags that help to read a file.
       next: [['next', next || (outcome !== 'pass' && ordealCommand('check', file))]],
@@ -267,7 +267,7 @@ async function reproduceRecord(
     const { outcome, model } = await judgeAsStored(trial, [...database.readOperations(trial.id)]);
     if (flags.json) printJson({ trial: trial.id, outcome, model });
     else {
-      const headline = formatVerdict(outcome, `by the model ${model}; an imported history has nothing to run again`);
+      const headline = formatVerdict(outcome, `by the model ${model}; an imported history has nothing to replay`);
       const canShrink = outcome === 'violation' && originalOf(trial) === null;
       const next = canShrink && formatNextStep('reproduced', trial.id, ...buildTrialFlags(flags));
       print(formatResult({ headline, notes: [['trial', trial.id]], next: [['next', next]] }, flags));

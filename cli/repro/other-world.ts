@@ -141,10 +141,10 @@ function describeSearch(
   expectedFailure: string,
 ): string {
   const where = isSimulated({ world }) ? 'in the simulator' : 'on processes';
-  if (same > 0) return `it fails ${where} too, in ${same} of ${pluralize(tries, 'run')}: ${expectedFailure}`;
+  if (same > 0) return `it fails ${where} too, in ${same} of ${pluralize(tries, 'replay')}: ${expectedFailure}`;
   if (failed !== undefined) return `a different violation ${where}; the original was ${expectedFailure}`;
   if (problem !== null) return `it could not run ${where}`;
-  return `not seen in ${pluralize(tries, 'run')} ${where}, which does not show that it is gone; before: ${expectedFailure}`;
+  return `not seen in ${pluralize(tries, 'replay')} ${where}, which does not show that it is gone; before: ${expectedFailure}`;
 }
 
 function formatSearchResult(world: WorldName, result: SearchResult, { store, trial, title, flags }: Context): string {
@@ -155,7 +155,7 @@ function formatSearchResult(world: WorldName, result: SearchResult, { store, tri
   );
   const notes: Row[] = [
     ['why', failed ? describeFailure(failed) : problem],
-    ['trace', isExact && `${failed?.traceHash}: a second run was the same, event by event`],
+    ['trace', isExact && `${failed?.traceHash}: a replay was the same, event by event`],
     ['trace', failed && problem && `not exact: ${problem}`],
     ['trial', trial.id],
   ];

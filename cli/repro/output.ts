@@ -97,18 +97,18 @@ function describeReruns(summary: ReproSummary): string {
   const outcome = outcomeOfReruns(summary);
   const recordedOutcome = trial.outcome ?? 'unfinished';
   if (isCleanButUndecided(recurrence))
-    return `not seen in ${pluralize(recurrence?.cleanTries ?? 0, 'run')}, but ${recurrence?.why}; before: ${name}`;
+    return `not seen in ${pluralize(recurrence?.cleanTries ?? 0, 'replay')}, but ${recurrence?.why}; before: ${name}`;
   if (outcome !== 'pass' && outcome !== 'violation') {
     const { counted, interrupted } = (recurrence ?? recorded).tally;
-    const unusable = counted === 0 ? 'no rerun gave a usable result' : 'not all reruns gave a usable result';
+    const unusable = counted === 0 ? 'no replay gave a usable result' : 'not all replays gave a usable result';
     const soFar = recurrence === null ? '' : ', none of which showed the failure';
     const interruption =
-      counted === 0 ? 'interrupted' : `interrupted after ${pluralize(counted, 'usable run')}${soFar}`;
+      counted === 0 ? 'interrupted' : `interrupted after ${pluralize(counted, 'usable replay')}${soFar}`;
     return `${interrupted ? interruption : unusable}; before: ${recurrence || recordedOutcome === 'pass' ? name : recordedOutcome}`;
   }
   if (recurrence === null) {
     if (other > 0)
-      return same > 0 ? `no violation in ${same} of ${tries} runs` : 'a violation, where there was none before';
+      return same > 0 ? `no violation in ${same} of ${tries} replays` : 'a violation, where there was none before';
     return recordedOutcome === 'pass'
       ? 'no violation, the same as before'
       : `no violation; the recorded trial was ${recordedOutcome}`;
@@ -116,12 +116,12 @@ function describeReruns(summary: ReproSummary): string {
   const { answer, stage, cleanTries } = recurrence;
   if (answer === 'gone') {
     if (sameTrace !== null) return `no violation any more, nor on nearby seeds; before: ${name}`;
-    return `not seen in ${cleanTries} ${cleanTries === 1 ? 'try' : 'tries'}; before: ${name}`;
+    return `not seen in ${pluralize(cleanTries, 'replay')}; before: ${name}`;
   }
   const found = answer === 'recurs' ? `the same violation, ${name}` : `a different violation; before: ${name}`;
   if (findNearbyViolation(summary)) return `still fails, in ${stage} though not as recorded: ${found}`;
   if (same === 0) return found;
-  return `the same as before${same === tries ? '' : `, in ${same} of ${tries} runs`}: ${name}`;
+  return `the same as before${same === tries ? '' : `, in ${same} of ${tries} replays`}: ${name}`;
 }
 
 /** The lines on how often the recorded trial failed, with all its faults or `without` one kind. */
@@ -132,18 +132,18 @@ function listRateRows(row: RepeatResult, without: string | null, summary: ReproS
     ? row.same === 1
       ? 'the same'
       : 'not the same'
-    : `the same in ${describeRate(row.same, row.tries, 'run')}`;
+    : `the same in ${describeRate(row.same, row.tries, 'replay')}`;
   const note = (count: number, text: string): string => (count === 0 ? '' : ` (${count} ${text})`);
   const notes =
     note(row.other, 'failed differently') +
     note(row.tally.outcomes.broken, 'more were broken and are not counted') +
-    note(countInconclusive(row), 'more were inconclusive and are not counted');
-  const rate = `${row.tries === 0 ? 'no usable run' : result}${notes}`;
+    note(countInconclusive(row), 'more proved nothing and are not counted');
+  const rate = `${row.tries === 0 ? 'no usable replay' : result}${notes}`;
   const differing = listFaultDifferences(row);
   const [example] = differing.flat();
   return [
-    without === null ? ['rerun', rate] : ['without', `${without}: ${rate}`],
-    ['faults', example && `differed in ${differing.length} of ${pluralize(row.trials.length, 'run')}: ${example}`],
+    without === null ? ['replay', rate] : ['without', `${without}: ${rate}`],
+    ['faults', example && `differed in ${differing.length} of ${pluralize(row.trials.length, 'replay')}: ${example}`],
   ];
 }
 
@@ -201,9 +201,9 @@ export function formatReproSummary(summary: ReproSummary): string {
   const { trial, outcome, rejudged, variants, nearbyRate, reportPath, flags } = summary;
   const reruns = describeReruns(summary);
   const worse = findWorseFailure(summary);
-  const found = worse === undefined ? reruns : `in a ${formatTrialName(worse)}; reruns: ${reruns}`;
+  const found = worse === undefined ? reruns : `in a ${formatTrialName(worse)}; replays: ${reruns}`;
   const isMismatch = summary.mismatch !== null && outcome === 'broken';
-  const verdict = isMismatch ? `the rerun does not match the record; reruns: ${reruns}` : found;
+  const verdict = isMismatch ? `the replay does not match the record; replays: ${reruns}` : found;
   const rateRows = listRateRows(summary.recorded, null, summary);
   const rejudgedRow: Row = ['history', describeRejudging(summary)];
   const logs = formatLogsCommand(summary);

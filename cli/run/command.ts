@@ -51,7 +51,7 @@ const EXAMPLES: readonly HelpExample[] = [
     command: 'ordeal run --system raft --bug follower-read',
     explanation: 'Plant a bug, to see a violation and its report',
   },
-  { command: 'ordeal run --spec-of latest', explanation: 'Run the latest trial again, from its stored spec' },
+  { command: 'ordeal run --spec-of latest', explanation: 'Replay the latest trial, from its stored spec' },
   { command: 'ordeal run --system ./my-store.js', explanation: 'Test your own store, described by a system file' },
   {
     command: 'ordeal run --system etcd --set reads=serializable',
@@ -61,7 +61,7 @@ const EXAMPLES: readonly HelpExample[] = [
 
 const HELP_NOTES = `
 Faults are generated from the seed, so the same seed gives the same schedule. Without concurrent operations, a
-trial cannot pass: it is "vacuous" (inconclusive, exit code 3).`;
+trial cannot pass: it is "vacuous" (exit code 3).`;
 
 export async function createRunCommand(
   setExitCode: (exitCode: number) => void,
@@ -149,7 +149,7 @@ async function runAndPrintTrial(
       failFast,
       warnsEarly: !quiet,
       onRerun: () =>
-        printNotice('the machine was overloaded, so this failure may not be the store’s: running the trial again'),
+        printNotice('the machine was overloaded, so this failure may not be the store’s: replaying the trial'),
       onComparing: () => printNotice('this failure may be the simulator’s: trying real processes'),
       onEvent(event) {
         if ('began' in event)

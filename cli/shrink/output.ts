@@ -57,7 +57,7 @@ export function buildSmallestResult(
     const larger =
       simulated &&
       `${simulated.trial.id} reproduces exactly in the simulator, but has ${describeSizeBriefly(simulated.after)}`;
-    const details: Row[] = [historyRow, ['tried', pluralize(processes.tried, 'run')]];
+    const details: Row[] = [historyRow, ['tried', pluralize(processes.tried, 'replay')]];
     return buildShrinkResult(found, system, { notes: [larger ? ['note', larger] : searchRow], details }, flags);
   }
   if (simulated) {
@@ -136,9 +136,9 @@ export function buildSimulatedResult(
   flags: ShrinkFlags,
 ): Result {
   const { tried, nearby, traceHash } = shrunk;
-  const trace: Row = ['trace', `${traceHash}: a second run in the simulator was the same, event by event`];
+  const trace: Row = ['trace', `${traceHash}: a replay in the simulator was the same, event by event`];
   const runs: Row[] = [
-    ['tried', pluralize(tried, 'run')],
+    ['tried', pluralize(tried, 'replay')],
     ['nearby', nearby && nearby.tries > 0 && `${nearby.same} of ${pluralize(nearby.tries, 'other seed')} failed too`],
   ];
   return buildShrinkResult(shrunk, system, { notes: [trace, ...notes], details: [...details, ...runs] }, flags);
@@ -176,9 +176,9 @@ function buildSearchJson({ trials: tried, virtualNs, wallMs, found, problem }: R
 }
 
 function whyNotShrunk({ tried, minimal, problem, recurred }: ProcessShrinkResult): string {
-  if (problem !== null) return `not shrunk on processes, because no run proved anything: ${problem}`;
-  if (tried === 0) return 'not shrunk on processes: the search ended early, before any run did; raise --budget';
-  const runs = pluralize(tried, 'run');
+  if (problem !== null) return `not shrunk on processes, because no replay proved anything: ${problem}`;
+  if (tried === 0) return 'not shrunk on processes: the search ended early, before any replay did; raise --budget';
+  const runs = pluralize(tried, 'replay');
   const found = recurred
     ? `in ${runs}, the failure recurred only with all its faults and most of its load`
     : `the failure did not recur in ${runs}${minimal ? '; it is rare, or it has been fixed' : ''}`;

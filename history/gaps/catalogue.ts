@@ -89,7 +89,7 @@ export const GAPS = {
   ],
   'files-spared': (files: string) => [`power cuts spared ${files}`, "keep all data in the node's directory"],
   sites: ({ list }: Missing) => [`crash sites that no node came to: ${list}`, 'hunt to find the current sites'],
-  'fault-differs': (how: string) => [`unlike in the recorded trial, ${how}`, 'run it again'],
+  'fault-differs': (how: string) => [`unlike in the recorded trial, ${how}`, 'replay it'],
   'variables-unrecorded': () => [
     'on processes, inherited variables are not recorded',
     'set those that the failure needs',

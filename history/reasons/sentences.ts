@@ -225,7 +225,7 @@ export const SENTENCES = {
     'the recorded answers also contradict each other, but the test itself may have caused that: run it again',
   interrupted: () => 'the trial was interrupted before its end',
   'outage-unconfirmed': ({ seconds }: NumberFields<'seconds'>) =>
-    `the clients' calls failed for over ${seconds} s while the store had to serve. Probes with a longer timeout and a new key ` +
+    `the clients' calls failed for over ${seconds} s while the store had to serve. Calls with a longer timeout and a new key ` +
     'then succeeded. If the store may be that slow, raise --recovery-time',
   'change-never-served': ({ name }: StringFields<'name'>) =>
     `before any fault, no ${name} succeeded within the recovery time`,
@@ -345,7 +345,7 @@ export const SENTENCES = {
 
   // Series of trials
   'extra-run-failed': ({ failure }: StringFields<'failure'>) =>
-    `the store failed in a run that Ordeal added, such as a preflight or a rerun: ${failure}`,
+    `the store failed in a trial that Ordeal added, such as a first test without faults or a replay: ${failure}`,
   /** `name` is "crash" if a node had ended by itself. */
   'machine-overloaded': ({ why }: StringFields<'why'> & { readonly name?: string }) => why,
   'aid-alone-fails': () => "the bug's aid alone fails in the same way",

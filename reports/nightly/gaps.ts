@@ -72,7 +72,7 @@ export function describeOmittedItems({ items, unplanned = [] }: NightlyRun): str
   const describe = ([first, ...others]: readonly string[], why: string): string[] =>
     first === undefined
       ? []
-      : [`${others.length === 0 ? '' : `${others.length + 1} checks such as `}${truncateMiddle(first, 60)} (${why})`];
+      : [`${others.length === 0 ? '' : `${others.length + 1} items such as `}${truncateMiddle(first, 60)} (${why})`];
   const skipped = items.filter(({ outcome }) => outcome === null).map(({ id }) => id);
   return [...describe(skipped, 'not run'), ...describe(unplanned, 'no room in the budget')];
 }

@@ -71,7 +71,7 @@ function renderTestCase(item: NightlyItem, out: string): string[] {
     item.sentence,
     ...(reproCommand === null ? [] : [`again: ${reproCommand}`]),
     ...(item.report === null ? [] : [`report: ${item.report}`]),
-    ...(item.fingerprint === null ? [] : [`fingerprint: ${item.fingerprint.id} ${item.fingerprint.title}`]),
+    ...(item.fingerprint === null ? [] : [`failure id: ${item.fingerprint.id} ${item.fingerprint.title}`]),
   ];
   return [
     `${openTag}>`,

@@ -39,7 +39,7 @@ const ITEM_SECTIONS = [
   {
     kind: 'canary',
     id: 'canaries',
-    title: 'Checks that must fail (canaries)',
+    title: 'Items that must fail (canaries)',
     note: 'These test the checker with planted bugs and faulty systems. If it misses one, don’t trust this run’s passes.',
   },
   { kind: 'trial', id: 'trials', title: 'Trials', note: '' },

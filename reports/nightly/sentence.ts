@@ -48,9 +48,9 @@ function describeResult(run: NightlyRun): string {
     ...countIfAny(missedCanaries, 'canary not caught', 'canaries not caught'),
     ...countIfAny(select('broken').length - missedCanaries, 'error'),
     ...countIfAny(select('unknown').length - unfinished, 'undecided result'),
-    ...countIfAny(unfinished, 'check not finished', 'checks not finished'),
-    ...countIfAny(select('vacuous').length, 'inconclusive result'),
-    ...(skipped === 0 ? [] : [`${skipped} of ${pluralize(items.length, 'check')} not run`]),
+    ...countIfAny(unfinished, 'item not finished', 'items not finished'),
+    ...countIfAny(select('vacuous').length, 'vacuous result'),
+    ...(skipped === 0 ? [] : [`${skipped} of ${pluralize(items.length, 'item')} not run`]),
   ];
   const expected = countIfAny(
     groups.filter((group) => group.every(({ isExpected }) => isExpected)).length,
@@ -74,7 +74,7 @@ function describeExtent({ items, combinations = 0, noHunt }: NightlyRun): string
   const ran = new Set(items.flatMap(({ cell }) => cell ?? [])).size;
   if (combinations <= 1) return noHunt === 'no-time' ? '; no hunt ran' : '';
   const hunt = items.some(({ kind }) => kind === 'hunt') ? 'and a hunt' : 'but no hunt';
-  return `; it ran ${ran === combinations ? 'all' : `${ran} of`} ${combinations} combinations, ${hunt}`;
+  return `; it ran ${ran === combinations ? 'all' : `${ran} of`} ${combinations} matrix items, ${hunt}`;
 }
 
 const countIfAny = (count: number, noun: string, many?: string): string[] =>

@@ -186,7 +186,7 @@ function formatCanaries({ run }: NightlyPage): string {
     return `| ${escapeMarkdown(item.id.replace(/^canary\//, ''))}${shard} | ${result} | ${formatTrendValue('ms', item.measures.detectedMs)} |`;
   });
   return [
-    '### Checks that must fail (canaries)',
+    '### Items that must fail (canaries)',
     '',
     '| canary | result | caught after |',
     '|---|---|---:|',

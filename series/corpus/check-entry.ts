@@ -59,7 +59,7 @@ export async function checkEntry(
   const tries = entry.tries ?? (isPlanted ? limitsOf(spec).triesMin : 1);
   const options = { runner, signal, tries, nearbyTries, part, ...(!isPlanted && { database: store, isExcused }) };
   const { answer, outcome, why, decisiveRun, stage, recorded, tally } = await decideRecurrence(entry, options);
-  const runs = pluralize(tally.counted, isSimulated(spec) ? 'seed' : 'run');
+  const runs = pluralize(tally.counted, isSimulated(spec) ? 'seed' : 'replay');
   const differences = findDifferences(entry, recorded.trials[0]);
   const checked = { outcome, trial: decisiveRun?.stored ?? null, ...(differences.length > 0 && { differences }) };
   if (outcome === 'violation') {

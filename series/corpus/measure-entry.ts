@@ -50,10 +50,10 @@ export async function measureEntry(given: CorpusEntry, options: MeasureOptions):
     ? { same: same + (given.rate?.same ?? 0), tries: tries + (given.rate?.tries ?? 0) }
     : given.rate;
   const plan = planTries({ spec, rate }, 'high');
-  const noFailureNote = `the failure did not show in ${pluralize(tries, isSimulated(spec) ? 'other seed' : 'run')}`;
+  const noFailureNote = `the failure did not show in ${pluralize(tries, isSimulated(spec) ? 'other seed' : 'replay')}`;
   const advice = 'so this regression may miss the bug. If the bug is still there, add it again with a longer --budget';
   const notes = [
-    ...tally.brokenOrUnknown.slice(0, 1).map(({ outcome, summary }) => `a run was ${outcome}: ${summary}`),
+    ...tally.brokenOrUnknown.slice(0, 1).map(({ outcome, summary }) => `a replay was ${outcome}: ${summary}`),
     ...(measured ? [] : [`${noFailureNote}, ${rate ? 'as expected after a fix' : advice}`]),
     describeCertainty(rate, plan.tries),
   ];

@@ -150,7 +150,7 @@ async function planTraced(
   // All simulated seeds and their planning get one date, however long the hunt takes.
   const target = { ...undated, date: chooseDate(undated.date) };
   const shared = { world: 'simulator', target, bugs: options.bugs } as const;
-  options.onPlanning?.('checking that simulated runs repeat');
+  options.onPlanning?.('checking that simulated trials replay exactly');
   if (namedSystem(target).runsServers) {
     const { plan, refusal } = await planServerHunt(target, runner, options);
     return { hunt: { kind: 'servers', ...shared, plan }, refusal };

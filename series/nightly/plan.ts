@@ -120,8 +120,10 @@ export function whyRegressionTooLong(config: Config, entry: Regression['entry'])
   if (runCount === 1 || (demand.tries === 0 && demand.fixedMs <= regressionBudgetMs)) return null;
   const budgetText = `a nightly run has ${Math.floor(regressionBudgetMs / 1000)} s for regressions`;
   const result =
-    runCount === 0 ? 'at most its recorded trial runs' : `its tries are spread over at least ${runCount} nightly runs`;
-  return `${budgetText} and a try needs ${Math.ceil(demand.runMs / 100) / 10} s, so ${result}: raise the budget`;
+    runCount === 0
+      ? 'at most its recorded trial runs'
+      : `its replays are spread over at least ${runCount} nightly runs`;
+  return `${budgetText} and a replay needs ${Math.ceil(demand.runMs / 100) / 10} s, so ${result}: raise the budget`;
 }
 
 /**

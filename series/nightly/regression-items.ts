@@ -89,7 +89,7 @@ export function buildRegressionItems(
     if (item === undefined) return id;
     if (item.part === undefined) return [];
     const furtherTries = item.part.from === 0 ? 0 : item.part.count;
-    return `${pluralize(tries - furtherTries, 'further try', 'further tries')} of ${id}`;
+    return `${pluralize(tries - furtherTries, 'further replay')} of ${id}`;
   });
   return { items, deferred };
 }

@@ -321,7 +321,7 @@ async function runLocally(
     const limitMs = isHunt(planned) ? budgetMs + budget.overtimeMs : planned.limitMs;
     const reduced =
       planned.kind === 'corpus' && budget.leftMs < planned.estimateMs ? withoutFurtherTries(planned) : null;
-    if (reduced !== null) tracker.leftOut.push(`the further tries of ${planned.id}`);
+    if (reduced !== null) tracker.leftOut.push(`the further replays of ${planned.id}`);
     const context = { ...tracker.begin(planned), runner, definitions, budgetMs, limitMs };
     const results = await runPlanItem(reduced ?? planned, context);
     tracker.end(planned, results, Math.round(performance.now() - startedAt));

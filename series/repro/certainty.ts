@@ -100,12 +100,12 @@ export function computeDetectionChance({ same, tries }: FailureRate, runs: numbe
 
 /** Says what so many clean tries prove. */
 export function describeCertainty(rate: FailureRate | undefined, count: number): string {
-  const tries = `${count} ${count === 1 ? 'try' : 'tries'}`;
+  const tries = pluralize(count, 'replay');
   if (rate === undefined) {
     // The lowest failure rate p that is ruled out solves (1 - p) ** count = 1 - confidence.
     const ruledOut = Math.ceil(100 * (1 - (1 - CONFIDENCE.normal) ** (1 / count)));
     return `its failure rate is unknown: ${tries} can rule out only a rate of ${ruledOut} % or more (95 % confidence)`;
   }
   const percent = Math.min(99, Math.floor(100 * computeDetectionChance(rate, count)));
-  return `it failed in ${rate.same} of ${pluralize(rate.tries, 'run')} before, so ${tries} would show an unfixed bug ${percent} % of the time`;
+  return `it failed in ${rate.same} of ${pluralize(rate.tries, 'replay')} before, so ${tries} would show an unfixed bug ${percent} % of the time`;
 }

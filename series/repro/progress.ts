@@ -9,7 +9,7 @@ export type ProgressListener = (text: string, stage: string) => void;
 export function reportTries(stage: string, needed: number, onProgress: ProgressListener | undefined) {
   const report = ({ same, tries }: FailureRate): void => {
     const result = same === 0 ? '' : `, ${same} the same as before`;
-    onProgress?.(`${stage}: try ${Math.min(tries + 1, needed)} of ${needed}${result}`, stage);
+    onProgress?.(`${stage}: replay ${Math.min(tries + 1, needed)} of ${needed}${result}`, stage);
   };
   report({ same: 0, tries: 0 });
   return report;

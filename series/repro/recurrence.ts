@@ -97,12 +97,12 @@ export async function decideRecurrence(failure: RecordedFailure, options: Recurr
   if (isClean) {
     const certainty =
       stages.has(SITE_HUNT) && cleanTries < reruns.cleanTries
-        ? `reruns missed a crash site of the failure, but ${SITE_HUNT} ran that code, and found nothing`
+        ? `replays missed a crash site of the failure, but ${SITE_HUNT} ran that code, and found nothing`
         : describeCertainty(failure.rate, cleanTries + (options.cleanBefore ?? 0));
     const refused = runs.find(({ areShapesRefused }) => areShapesRefused)?.refusedShapes;
     const why = [
       certainty,
-      refused && `the store refused some data, so the reruns lacked ${refused}`,
+      refused && `the store refused some data, so the replays lacked ${refused}`,
       failure.spec.original && 'the original trial no longer fails either',
     ];
     return { ...details, answer: 'gone', outcome: 'pass', why: why.filter(Boolean).join('; ') };
@@ -220,7 +220,7 @@ async function requireCrashSites(
   const untestedCode = await hunt.findUntestedCode(cleanTries, async (spec) => {
     if (isOver()) return null;
     stages.set(SITE_HUNT, { trials });
-    options.onProgress?.(`${SITE_HUNT}: run ${trials.length + 1}`, SITE_HUNT);
+    options.onProgress?.(`${SITE_HUNT}: trial ${trials.length + 1}`, SITE_HUNT);
     const result = await repeatTrial(spec, 1, { ...options, failure, sampleSize: 1, keepsRuns: false });
     trials.push(...result.trials);
     return isOver() ? null : (result.trials.find(isConclusive) ?? null);

@@ -208,7 +208,7 @@ function explainFurtherRuns(tries: number, { onProgress, onNotice }: ReproduceOp
       isExplained = true;
       onNotice?.(
         'the recorded trial did not show the failure, but changed code gives a seed other events. ' +
-          `So nearby seeds follow, for ${tries} tries in all, and a short hunt if they miss the failure's code. ` +
+          `So nearby seeds follow, for ${tries} replays in all, and a short hunt if they miss the failure's code. ` +
           'Ctrl-C prints the count so far.',
       );
     }

@@ -78,7 +78,6 @@ async function moveIntoSimulator(trial: TrialRow, options: WorldOptions, deadlin
     },
   });
   if (result.simulated !== null) return { search, simulated: { ...result.simulated, before } };
-  const problem =
-    result.problem ?? (signal.aborted ? 'interrupted' : 'a trial failed there, but not when it ran again');
+  const problem = result.problem ?? (signal.aborted ? 'interrupted' : 'a trial failed there, but not in its replay');
   return { search: { ...search, problem }, simulated: null };
 }

@@ -31,7 +31,7 @@ export interface StoredShrink extends ShrinkResult, ShrunkDescription {
   readonly trial: KeptTrial;
 }
 
-export const RUN_TOO_LONG = 'one run takes longer than the --budget allows';
+export const RUN_TOO_LONG = 'one replay takes longer than the --budget allows';
 
 /** For servers, the rest of the budget is for storing the result and measuring its rate. */
 const SEARCH_SHARE = 0.85;

@@ -85,7 +85,7 @@ export function createInsightRoutes(trialService: TrialService): AnyRoute[] {
       path: '/failures',
       id: 'listFailures',
       tag,
-      summary: 'The failures, and the other trials that did not pass, grouped by fingerprint; most recent first.',
+      summary: 'The failures, and the other trials that did not pass, grouped by failure id; most recent first.',
       responses: {
         200: {
           description: 'Groups of failures. `complete` is false while some trials are not grouped yet.',

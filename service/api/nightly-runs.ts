@@ -82,7 +82,7 @@ export function createNightlyRunRoutes({ parts }: TrialService): AnyRoute[] {
       path: '/nights/{night}',
       id: 'showNight',
       tag,
-      summary: 'One nightly run: its failures by fingerprint, and everything that it ran.',
+      summary: 'One nightly run: its failures by id, and everything that it ran.',
       params: nightlyRunParams,
       responses: { 200: { description: 'The nightly run.', json: nightlyRunSchema } },
       handle({ params }) {

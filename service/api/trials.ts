@@ -183,7 +183,7 @@ export function createTrialRoutes(trialService: TrialService): AnyRoute[] {
       path: '/trials/{trial}/again',
       id: 'startTrialAgain',
       tag,
-      summary: 'Runs the same spec once more, as a new trial.',
+      summary: 'Replays the same spec, as a new trial.',
       params: trialParams,
       responses: JOB_ACCEPTED_RESPONSES,
       handle: ({ params }) => buildJobResponse(trialService.rerunTrial(params.trial)),

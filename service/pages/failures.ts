@@ -15,7 +15,7 @@ import { renderShrunkLinks } from './trial-table.ts';
 /** Open failures are shown however many they are. */
 const OTHER_GROUPS_MAX = 100;
 const INTRODUCTION =
-  'Failures are grouped by symptom. One stays open until reruns on changed code show that it is gone.';
+  'Failures are grouped by symptom. One stays open until replays on changed code show that it is gone.';
 
 export function renderFailuresPage(trialService: TrialService): Page {
   const { groups, complete } = trialService.listFailureGroups();

@@ -112,7 +112,7 @@ function renderSystemTable(
     at === null ? '–' : formatAge(Date.now() - at),
   ]);
   const columns = [{ title: 'outcome', kind: 'bare' }, { title: 'system', kind: 'head' }, 'based on', 'when'] as const;
-  return renderSection('Systems', renderTable('Standing of each system', columns, rows));
+  return renderSection('Systems', renderTable('State of each system', columns, rows));
 }
 
 function renderActivity(trialService: TrialService, nightlyRuns: readonly NightlyRun[]): Markup | null {

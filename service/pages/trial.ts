@@ -36,7 +36,7 @@ export function shouldShowReport(trialService: TrialService, id: string): boolea
 
 /** Renders the navigation bar above a report. The bar has no icon, because reports are not allowed to load images. */
 export function renderReportNavigation(trialService: TrialService, id: string, visitor: Visitor): Markup {
-  const manage = html`<a class="manage" href="/trials/${id}/manage">${visitor.readOnly ? 'Download' : 'Rerun, download …'}</a>`;
+  const manage = html`<a class="manage" href="/trials/${id}/manage">${visitor.readOnly ? 'Download' : 'Replay, download …'}</a>`;
   const nightlyRun = trialService.findNightlyRun(id);
   return renderNavigation(
     '/trials',
@@ -150,7 +150,7 @@ function renderActions(trialService: TrialService, row: TrialRow, activeJob: Job
         row.verdict === null || !trialService.hasReport(row) ? 'Judge what was recorded' : 'Judge again',
       ),
     );
-    if (!isImportedHistory(row) && !isReplTrial(row)) buttons.push(renderActionButton(`${path}/again`, 'Run again'));
+    if (!isImportedHistory(row) && !isReplTrial(row)) buttons.push(renderActionButton(`${path}/again`, 'Replay'));
   }
   const links = [
     ...(row.verdict === null

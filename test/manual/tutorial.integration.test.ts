@@ -31,12 +31,12 @@ const STEPS: readonly Step[] = [
   },
   {
     exitCode: 1,
-    says: /VIOLATION .*shrunk +from .* to \d+ operations? and 1 fault.*a second run in the simulator was the same/s,
+    says: /VIOLATION .*shrunk +from .* to \d+ operations? and 1 fault.*a replay in the simulator was the same/s,
     sparing: '--threads 1',
   },
   { exitCode: 1, says: /VIOLATION +The same as before: Acknowledged write.*the same trial, event by event/s },
   { exitCode: 0, says: /test\/corpus\/lost-write\.json/, sparing: '--tries 1' },
-  { exitCode: 0, says: /PASS +No violation any more.*why +it failed in (\d+ of \d+ runs|…) before/s },
+  { exitCode: 0, says: /PASS +No violation any more.*why +it failed in (\d+ of \d+ replays|…) before/s },
   { exitCode: 0, says: /PASS +Nightly run of .* no inconsistency found/, sparing: '--seed-of 2026-12-31' },
 ];
 

@@ -62,7 +62,7 @@ it.skipIf(lacks('python3'))(
     expect(await ordeal(`repro ${bundle}`, 64)).toContain('a bundle or a spec alone may not run code');
     cpSync(path.join(server, 'ordeal.yaml'), path.join(laptop, 'ordeal.yaml'));
     expect(await ordeal(`repro ${bundle} --tries 1`, 1)).toContain('VIOLATION  The same as before');
-    expect(await shrinkForOneRun(laptop)).toMatch(/Fails in \d+ of \d+ run/);
+    expect(await shrinkForOneRun(laptop)).toMatch(/Fails in \d+ of \d+ replay/);
 
     // The night has measured the failure, and one that is known to recur needs half as many clean replays.
     const [rate] = readReproCounts(path.join(server, 'ordeal-data'), String(nightIn(server).items[0]?.trial));

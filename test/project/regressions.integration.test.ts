@@ -25,7 +25,7 @@ it('a regression is measured, follows its system to another file, and runs besid
   expect(await ordeal('corpus add latest --store unmeasured --corpus weak --budget 100ms', 0)).toContain(
     'this regression may miss the bug',
   );
-  expect(await ordeal('corpus add latest --corpus late --budget 100ms', 0)).toContain('failed in 10 of 10 runs');
+  expect(await ordeal('corpus add latest --corpus late --budget 100ms', 0)).toContain('failed in 10 of 10 replays');
   edit(root, 'test/corpus/hidden.json', '"tries": 30', '"tries": 3');
   writeFileSync(path.join(root, 'test/corpus/damaged.json'), '{');
   writeFileSync(path.join(root, 'test/corpus/other.json'), JSON.stringify({ ...entry, systemName: 'other' }));

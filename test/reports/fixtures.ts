@@ -25,7 +25,7 @@ import {
 /** The values that a store would return for this trial. */
 function repeatOf({ id, world }: Story, { outcome }: Verdict): readonly SuggestedCommand[] {
   const failed = outcome === 'violation';
-  const rate = 'failed again in 3 of 20 runs, 15 %, 95 % CI 5–36 %';
+  const rate = 'failed again in 3 of 20 replays, 15 %, 95 % CI 5–36 %';
   const repro: SuggestedCommand = {
     name: 'repro',
     command: `npx ordeal repro ${id}`,

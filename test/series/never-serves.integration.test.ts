@@ -40,7 +40,7 @@ describe.skipIf((await lacksPtrace()) || lacks('python3'))('a simulated store wh
       '1',
     );
     expect(code).toBe(4);
-    expect(err).toMatch(/the preflight is still trying: write.*no such table/);
+    expect(err).toMatch(/the trial's first calls are still failing: write.*no such table/);
     expect(out).toMatch(/ 0 seeds.*no such table/s);
   });
 

@@ -29,7 +29,7 @@ it.skipIf(lacks('linux'))('an outage on a full machine runs again, and is then u
     err += text;
     while (loops.length < LOOPS_PER_CORE * cpus().length)
       loops.push(spawn('sh', ['-c', BUSY_LOOP], { stdio: 'ignore' }));
-    if (err.includes('the recorded trial: try 1')) calmDown();
+    if (err.includes('the recorded trial: replay 1')) calmDown();
   });
   const [code] = await once(command, 'close').finally(calmDown);
   expect({ code, out }, err).toEqual({ code: 2, out: expect.stringContaining('but not when the trial ran alone') });

@@ -141,7 +141,7 @@ it('a pass that is stored later but ran earlier leaves the standing as it is', a
 });
 
 it.each([
-  { state: 'running', text: /is running: 0 of 1 check done/ },
+  { state: 'running', text: /is running: 0 of 1 item done/ },
   { state: 'interrupted', text: /Interrupted nightly run/ },
 ])('a night without an end is shown as $state, with its open failure', async ({ state, text }) => {
   const { store, nights, addFailedTrial, page, get } = await openFolder();

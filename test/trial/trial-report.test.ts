@@ -81,8 +81,10 @@ describe('the reproduction rate of a trial', () => {
     const id = await trialOf({ workload: 'register', spec: {} });
     const another = await trialOf({ workload: 'register', spec: {} });
     saveReproCount(store.directory, id, count);
-    expect(toldOf(store, id)).toBe('failed again in 3 of 20 runs, 15 %, 95 % CI 5–36 % (at commit c0ffee, 2026-11-21)');
-    expect(renderReport(loadTrialData(store, id))).toContain('failed again in 3 of 20 runs');
+    expect(toldOf(store, id)).toBe(
+      'failed again in 3 of 20 replays, 15 %, 95 % CI 5–36 % (at commit c0ffee, 2026-11-21)',
+    );
+    expect(renderReport(loadTrialData(store, id))).toContain('failed again in 3 of 20 replays');
     expect(toldOf(store, another)).toContain('not counted yet');
 
     const there = openResultsDatabase(join(directory, 'there'), 'write');
@@ -126,7 +128,7 @@ describe('the reproduction rate of a trial', () => {
     const dirty = { ...count, commit: 'c0ffee-dirty' };
     const apart = [count, dirty, dirty, { ...count, commit: null }, { ...count, oracle: null }];
     expect(sumReproRates(apart)).toEqual(apart.toReversed());
-    expect(apart.map(describeReproRate).at(-1)).toBe('no failure again in 3 of 20 runs, 15 %, 95 % CI 5–36 %');
+    expect(apart.map(describeReproRate).at(-1)).toBe('no failure again in 3 of 20 replays, 15 %, 95 % CI 5–36 %');
     expect(describeReproRate(more)).toContain('; 1 failed differently');
   });
 

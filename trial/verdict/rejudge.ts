@@ -139,7 +139,7 @@ export function findDifferingOperation(database: ResultsDatabase, recorded: stri
   const wasLeftOpen = (call: Operation | undefined) => call?.outcome === 'info' && wasOpenAtBreak(call, rule);
   for (let at = 0; at < Math.max(first.length, second.length); at++) {
     if (!isDeepStrictEqual(first[at], second[at]) && !wasLeftOpen(first[at]))
-      return `operation ${at} is recorded as ${describeOperation(first[at])}, but the rerun produced ${describeOperation(second[at])}`;
+      return `operation ${at} is recorded as ${describeOperation(first[at])}, but the replay produced ${describeOperation(second[at])}`;
   }
   return null;
 }

@@ -9,7 +9,7 @@ import type { SuggestedCommand, TrialData } from '../trial-data.ts';
 
 const TITLES: { readonly [name in SuggestedCommand['name']]: string } = {
   remedy: 'Test more',
-  repro: 'Run it again',
+  repro: 'Replay it',
   shrink: 'Make it smaller',
   edit: 'Edit the script',
   check: 'Check the history again',

@@ -34,7 +34,7 @@ const PHASE_CLAUSES = { recovery: ' during recovery', service: '', closing: ' du
 export function describeBlame({ data, anomaly, blame, faults }: SentenceContext): string[] {
   if (blame !== undefined) {
     const isKillEnough = !needsPowerCut(blame) && selectFaults(faults, 'needed').some(dropsUnsynced);
-    return [`Reruns show that this needs ${describeNeeds(blame)}${isKillEnough ? ', but no power cut' : ''}.`];
+    return [`Replays show that this needs ${describeNeeds(blame)}${isKillEnough ? ', but no power cut' : ''}.`];
   }
   const early = findCaseBeforeFaults(data, anomaly);
   if (early === undefined) return [];

@@ -69,7 +69,7 @@ export function buildHeadedVerdict(data: TrialData): HeadedSentence {
     case 'vacuous': {
       const advice = hasReason(verdict, 'few-overlapped') ? ' Use more clients or fewer keys.' : '';
       return addHeading(
-        'Inconclusive',
+        'Vacuous',
         joinReasons(verdict.reasons, 'too little happened to test anything') + describePanic(data) + advice,
       );
     }
@@ -132,7 +132,7 @@ function describeMissedSites(data: TrialData): string {
   const [first, ...others] = listMissedSites(data);
   if (first === undefined) return '';
   const more = others.length === 0 ? '' : ` and ${formatCount(others.length)} more`;
-  return `this rerun missed the failure's crash site "${truncate(first, 120)}"${more}, so it alone does not show a fix; `;
+  return `this replay missed the failure's crash site "${truncate(first, 120)}"${more}, so it alone does not show a fix; `;
 }
 
 function describePass(data: TrialData): string {

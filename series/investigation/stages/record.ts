@@ -28,7 +28,7 @@ export const record: Stage = async (
   if (run.bundle !== undefined) return { trial: importTrialBundle(database, run.bundle, spec) };
   if (!canBeRecorded(run)) throw new Error('it was too large, or one of many');
   const onEvent = (event: TrialEvent): void => {
-    const activity = 'began' in event ? 'running it again to record it' : describeRerun(event);
+    const activity = 'began' in event ? 'replaying it to record it' : describeRerun(event);
     if (activity !== null) report(activity);
   };
   const options = { purpose: 'recording', tally, store: database, earlier: run, onEvent } as const;

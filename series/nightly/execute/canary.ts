@@ -73,7 +73,7 @@ async function runCanaryTrials(item: CanaryItem, context: ItemContext): Promise<
   const runs: TrialSummary[] = [];
   function* specs(): Generator<CompleteSpec> {
     for (let attempt = 0; attempt < item.tries; attempt++) {
-      context.onProgress(`try ${attempt + 1}`);
+      context.onProgress(`trial ${attempt + 1}`);
       yield buildCanarySpec(item, attempt);
     }
   }
@@ -97,7 +97,7 @@ async function runCanaryTrials(item: CanaryItem, context: ItemContext): Promise<
       ...buildCaughtResult(
         item,
         { ...measures, detectedMs: tally.effort.wallMs },
-        `${expectedCheck}, on try ${tally.trials}`,
+        `${expectedCheck}, in trial ${tally.trials}`,
       ),
       again: rerunCommand,
     };
@@ -150,7 +150,7 @@ function buildMissedResult(item: CanaryItem, measured: CanaryMeasures, tried: st
   };
 }
 
-/** A canary that ran out of time counts as missed. */
+/** A canary that ran out of time counts as missed. The sentence goes into the failure id, so keep its words. */
 function buildStoppedResult(item: CanaryItem, measured: CanaryMeasures, note: string): ItemResult {
   const sentence = `stopped before ${describeCanary(item)} was caught by ${item.canary.by}: ${note}`;
   return {

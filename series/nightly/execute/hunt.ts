@@ -170,7 +170,7 @@ function describeHunt(
     ...(counts.known > 0 ? [`${pluralize(counts.known, 'trial')} with a known failure`] : []),
   ];
   const found = violations.join(', and ') || 'no violation';
-  const vacuous = countVacuous(tally) === 0 ? '' : `, ${countVacuous(tally)} inconclusive`;
+  const vacuous = countVacuous(tally) === 0 ? '' : `, ${countVacuous(tally)} vacuous`;
   const clauses = [`${tally.describeCount()}, ${where}: ${found}${vacuous}`];
   const sites = outcome === 'pass' ? computeSiteCoverage(parts.main, tally) : null;
   if (sites !== null) clauses.push(describeSiteCoverage(sites));

@@ -103,7 +103,7 @@ async function replayExample(
     const missingRuns = Math.max(1, plan.tries - cleanBefore - cleanRuns);
     const known = sumRates([rate ?? NO_RUNS, { same: 0, tries: isFailedCode ? cleanRuns : 0 }]);
     const progress = isFailedCode
-      ? `it has failed in ${known.same} of ${pluralize(known.tries, 'rerun')} so far`
+      ? `it has failed in ${known.same} of ${pluralize(known.tries, 'replay')} so far`
       : `it has ${plan.tries - missingRuns} of the ${plan.tries} clean replays that would close it`;
     const next = isFailedCode ? null : `the next nightly run begins with the other ${missingRuns}`;
     const sentence = [progress, why ?? next].filter(Boolean).join('; ');

@@ -40,7 +40,7 @@ const CRASHED_SHARE_MIN = 0.75;
 const RUNS_MAX = 100;
 const CHECKPOINT_START = 'the start of a checkpoint';
 const NO_CHECKPOINT =
-  'the node may have crashed at the start of a checkpoint, and neither the reruns nor a short hunt showed one: ' +
+  'the node may have crashed at the start of a checkpoint, and neither the replays nor a short hunt showed one: ' +
   "lower the store's thresholds or intervals until one runs; if it has no checkpoints, say `hasCheckpoints: false` " +
   'in its system file';
 
@@ -231,5 +231,5 @@ const selectClosest = (site: string, sites: readonly string[]): string[] =>
   sites.includes(site) ? [site] : sites.filter((other) => callOfSite(other) === callOfSite(site));
 
 const explainUnreachableSite = (site: string): string =>
-  `the failure came to the crash site "${site}", but neither its reruns nor a short hunt could test that code: ` +
+  `the failure came to the crash site "${site}", but neither its replays nor a short hunt could test that code: ` +
   "lower the store's thresholds or intervals until it runs; if the fix has removed it, rely on a new hunt instead";

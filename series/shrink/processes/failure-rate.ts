@@ -18,14 +18,14 @@ export function describeFailureRate(
   control: FailureRate | null,
   run: FailedRun,
 ): string {
-  const rate = `in ${same} of ${pluralize(tries, 'run')}`;
+  const rate = `in ${same} of ${pluralize(tries, 'replay')}`;
   if (control === null) return `Fails ${rate}. No fault is needed.`;
   const later = run.faults.filter(({ startedAt }) => startedAt > run.anomalyEndNs).length;
   const [onlyFault, otherFault] = run.faults;
   const cause = onlyFault !== undefined && otherFault === undefined ? nounOf(onlyFault) : 'faults';
   const controlText = control.tries
     ? `without the ${cause} in ${control.same} of ${control.tries}`
-    : `no time was left to try without the ${cause}`;
+    : `no time was left to replay it without the ${cause}`;
   return `Fails ${rate}${later === 0 ? '' : `, which have ${pluralize(later, 'later fault')} too`}; ${controlText}.`;
 }
 

@@ -44,7 +44,7 @@ it('the first bad commit measures the rate, which sets the tries of a good one',
   expect(await ordeal(`${REPRO} --bisect`, 1)).toContain('measuring the failure rate');
   expect(await ordeal(`${REPRO} --bisect`, 1)).not.toContain('measuring');
   writeSolo(cwd);
-  expect(await ordeal(`${REPRO} --bisect`, 0)).toMatch(/10 of 10 runs before, so 30 tries.*try 1 of 29/s);
+  expect(await ordeal(`${REPRO} --bisect`, 0)).toMatch(/10 of 10 replays before, so 30 replays.*replay 1 of 29/s);
 });
 
 it.skipIf(lacks('git')).each(['committed', 'uncommitted', 'untracked'])(
@@ -78,7 +78,7 @@ it('a commit with only another anomaly is skipped, and one whose bug has moved t
   expect(await ordeal(`${REPRO} --bisect --tries 5`, 125)).toContain('another failure may hide it');
 
   writeSolo(cwd, `if (host.id === 'n1' && host.random('rare', 0) % 100 === 0) ${INVENTS}`);
-  expect(await ordeal(REPRO, 0)).toContain('30 tries can rule out only');
+  expect(await ordeal(REPRO, 0)).toContain('30 replays can rule out only');
   await ordeal(`${REPRO} --bisect`, 1);
 });
 

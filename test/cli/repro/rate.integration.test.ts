@@ -35,10 +35,10 @@ test('repro of a trial on processes stores the failure rate and regenerates the 
   const { reportPath } = writeReport(store, id);
   store.close();
   const page = (): string => readFileSync(reportPath as string, 'utf8');
-  expect(page()).not.toContain('in 1 of 1 run');
+  expect(page()).not.toContain('in 1 of 1 replay');
 
   const ended = await ordealInProcess(directory, 'repro', id, '--tries', '1', '--store', directory, '--verbose');
   expect(ended).toMatchObject({ code: 0, out: expect.stringContaining('the rate is stored with the trial') });
   expect(readReproCounts(directory, id)).toMatchObject([{ tries: 1, same: 1, oracle: null }]);
-  expect(page()).toContain('no failure again in 1 of 1 run, ');
+  expect(page()).toContain('no failure again in 1 of 1 replay, ');
 });

@@ -97,7 +97,7 @@ describe('a night with mixed outcomes', () => {
   it('counts each item once in its sentence', () => {
     const items = [...mixed.items, buildItem({ kind: 'canary', outcome: 'broken' })];
     expect(describeNightlyRun(buildNightlyRun(9, items))).toContain(
-      '1 canary not caught, 1 error, 1 undecided result, 1 of 8 checks not run and 1 expected failure.',
+      '1 canary not caught, 1 error, 1 undecided result, 1 of 8 items not run and 1 expected failure.',
     );
   });
 

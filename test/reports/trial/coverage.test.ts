@@ -135,6 +135,6 @@ it('the header of a clean rerun opens with a crash site of the failure that it m
     textOf(renderHeader({ ...data, trial: { ...data.trial, outcome: 'pass', provenance: { failureSites } } }));
   expect(renderRerun(crashPoint.site)).not.toContain('missed');
   expect(renderRerun(crashPoint.site, 'rename snapshot')).toMatch(
-    /Crash site missed Ordeal This rerun missed .*rename snapshot.*does not show a fix/,
+    /Crash site missed Ordeal This replay missed .*rename snapshot.*does not show a fix/,
   );
 });

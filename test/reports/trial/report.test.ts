@@ -123,7 +123,7 @@ describe('a report', () => {
     const text = renderReport(bare);
     expectIn(text, 'read from 8.409 to 8.412 s returned 12');
     expectNone(text.slice(text.indexOf('<body>'), text.indexOf('id="page-record"')), /undefined|NaN|>null</);
-    expect(text).not.toContain('Run it again');
+    expect(text).not.toContain('Replay it');
   });
 
   test('can be built for unfamiliar operations: a queue, a set, a mutex, with dozens of long operations', async () => {

@@ -62,7 +62,7 @@ describe('the outcome of a night', () => {
 
   it('is summarised in a sentence that omits nothing', () => {
     expect(describeNightlyRun(buildNightlyRun(1, each))).toBe(
-      'Nightly run of 2026-11-01 on the built-in cluster: 1 violation (Violation), 1 error, 1 undecided result, 1 inconclusive result and 1 of 8 checks not run. Not tested: trial/later (not run).',
+      'Nightly run of 2026-11-01 on the built-in cluster: 1 violation (Violation), 1 error, 1 undecided result, 1 vacuous result and 1 of 8 items not run. Not tested: trial/later (not run).',
     );
     expect(describeNightlyRun(buildNightlyRun(1, [buildFailedItem('broken', 'missed', { kind: 'canary' })]))).toMatch(
       /1 canary not caught\.$/,

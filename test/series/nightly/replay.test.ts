@@ -74,7 +74,7 @@ it('a failure is replayed and closed without its trial', async () => {
 
 it.each<[string, ScriptedResult, Partial<ReplayContext>, Partial<Replay>]>([
   [
-    'failed in 0 of 102 reruns',
+    'failed in 0 of 102 replays',
     'pass',
     { code: { commit: 'aa' } },
     { isFailedCode: true, rate: { same: 0, tries: 102 } },

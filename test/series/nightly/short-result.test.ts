@@ -27,7 +27,7 @@ const lost = buildViolation('Acknowledged write lost', '1');
 const fixed = buildViolation('Duplicate', '2');
 const excused = buildViolation('Stale read', '3', { isExpected: true });
 const expected = [{ failure: excused.fingerprint.id, reason: 'ticket 12', until: '2027-01-01', hasExpired: false }];
-const unplanned = ['6 further tries of corpus/x', ...Array.from({ length: 99 }, (_, n) => `trial/${n}`)];
+const unplanned = ['6 further replays of corpus/x', ...Array.from({ length: 99 }, (_, n) => `trial/${n}`)];
 const qualifiedPass = buildNightlyPage(
   buildNightlyRun(2, [buildItem(), excused], { expected, unplanned, noHunt: 'off', ...buildReplays(fixed) }),
   [buildNightlyRun(1, [fixed])],
@@ -59,7 +59,7 @@ describe.each([
   });
 
   it('hides nothing that qualifies a pass', () => {
-    for (const words of ['ticket 12', 'No canary', 'No hunt', '100 checks such as'])
+    for (const words of ['ticket 12', 'No canary', 'No hunt', '100 items such as'])
       expect(show(qualifiedPass)).toContain(words);
   });
 

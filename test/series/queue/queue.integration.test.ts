@@ -121,7 +121,7 @@ describe('work on a queue', async () => {
     const night = start(home, ...NIGHTLY, '--queue', url);
     await night.says('refuses: the worker missed canary/');
     night.child.kill('SIGTERM');
-    expect((await night.ended).out).toMatch(/^BROKEN .* 3 of 3 checks not run/);
+    expect((await night.ended).out).toMatch(/^BROKEN .* 3 of 3 items not run/);
   });
 
   it('is never green without a worker', async () => {

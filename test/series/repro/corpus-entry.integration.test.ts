@@ -30,7 +30,7 @@ describe('repro of a corpus entry whose own seed no longer fails', () => {
     expect(await ordealInProcess(folder, 'repro', '--threads', '1', '--verbose', 'entry.json')).toMatchObject({
       code,
       out: expect.stringContaining(says),
-      err: expect.stringContaining('a nearby seed: try 1'),
+      err: expect.stringContaining('a nearby seed: replay 1'),
     });
   });
 

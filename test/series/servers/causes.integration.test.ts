@@ -31,7 +31,7 @@ describe.skipIf((await lacksPtrace()) || lacks('python3'))('two bugs with one sy
     const groups: (Blame & { report: string })[] = JSON.parse(out).groups;
     expect(groups.map(({ needs }) => needs.map(({ kind }) => kind).join()).sort()).toEqual(['clean-stop', 'power']);
     for (const { report } of groups)
-      expect(readFileSync(join(directory, report), 'utf8')).toContain('Reruns show that this needs');
+      expect(readFileSync(join(directory, report), 'utf8')).toContain('Replays show that this needs');
   });
 
   it('are expected one by one', async () => {

@@ -49,7 +49,7 @@ describe('the API', () => {
     const response = await service.ask(`/trials/${trial}`);
     expect(response.headers.get('content-security-policy')).toMatch(/^sandbox allow-scripts allow-downloads;/);
     expect(await response.text()).toContain(`href="/trials/${trial}/manage"`);
-    expect(await (await service.ask(`/trials/${trial}/manage`)).text()).toMatch(/Judge again.*Run again/s);
+    expect(await (await service.ask(`/trials/${trial}/manage`)).text()).toMatch(/Judge again.*>Replay</s);
   });
 
   it('lists, shows and paginates its trials', async () => {

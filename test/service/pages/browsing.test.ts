@@ -89,7 +89,7 @@ describe('nights', () => {
     });
     expect(await get('/standing?system=redis')).toMatchObject({ outcome: 'broken' });
     const overview = await page('/');
-    expect(overview).toContain('Standing of each system');
+    expect(overview).toContain('State of each system');
     expect(overview).toContain('All trials (53)');
   });
 

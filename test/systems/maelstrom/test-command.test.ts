@@ -17,7 +17,7 @@ describe('ordeal maelstrom test', () => {
     ['pn-counter', 'none', '', /^Pass/],
     ['pn-counter', 'ignores-sign', '', /^Count too high/],
     ['echo', 'none', '--node-count 1 --concurrency 1', /^Pass/],
-    ['echo', 'none', '--node-count 1 --rate 0 --time-limit 0.2', /^Inconclusive: no operation/],
+    ['echo', 'none', '--node-count 1 --rate 0 --time-limit 0.2', /^Vacuous: no operation/],
     ['echo', 'garbles', '--node-count 1', /came back as/],
     ['echo', 'stranger', '--node-count 1', /^Protocol error.*to "n7", which does not exist/],
     ['unique-ids', 'none', AVAILABLE, /^Pass/],

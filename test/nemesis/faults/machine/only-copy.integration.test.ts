@@ -63,9 +63,7 @@ describe('after a flip of the only node that has the data', () => {
   }
 
   it('a store that stops serving is not accused', async () => {
-    expect(await told({})).toMatch(
-      /^Inconclusive: "flip" damaged n1 \(log cut short\).*no \w+ succeeded through n2 and n3/,
-    );
+    expect(await told({})).toMatch(/^Vacuous: "flip" damaged n1 \(log cut short\).*no \w+ succeeded through n2 and n3/);
   });
 
   it('a store that claims to be a Raft is', async () => {

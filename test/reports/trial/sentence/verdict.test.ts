@@ -167,7 +167,7 @@ describe('the sentence of other outcomes', () => {
     expect(describeTrialVerdict(await unknown())).toBe(
       'Unknown: the checker could not decide keys k3 and k9: out of time after 30 s, 61 unknown outcomes on this key. No inconsistency was found on the other 10 keys.',
     );
-    expect(describeTrialVerdict(await vacuous())).toMatch(/^Inconclusive: no two operations on one key overlapped; /);
+    expect(describeTrialVerdict(await vacuous())).toMatch(/^Vacuous: no two operations on one key overlapped; /);
     expect(describeTrialVerdict(await broken())).toMatch(
       /^Broken: the test itself failed, which says nothing about the system: n4 ended by itself/,
     );

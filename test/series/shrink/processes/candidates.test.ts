@@ -82,7 +82,7 @@ it('the rate counts the faults after the anomaly, and compares with the runs wit
   const run = { faults: delayed, anomalyEndNs: 11e9 };
   const runs = { spec, same: 7, tries: 10, other: 0, wasted: 0 };
   expect(describeFailureRate(runs, { same: 1, tries: 9 }, run)).toBe(
-    'Fails in 7 of 10 runs, which have 1 later fault too; without the faults in 1 of 9.',
+    'Fails in 7 of 10 replays, which have 1 later fault too; without the faults in 1 of 9.',
   );
   expect(describeFailureRate(runs, { same: 0, tries: 0 }, run)).toContain('no time was left');
 });

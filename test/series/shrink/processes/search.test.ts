@@ -70,7 +70,7 @@ describe('shrinking on processes', () => {
     expect(smallest?.spec.schedule).toHaveLength(1);
     expect(durationNs).toBeLessThanOrEqual(1.3e9);
     const run = { faults: [record], anomalyEndNs: 2e9 };
-    expect(describeFailureRate(smallest!, control, run)).toBe('Fails in 10 of 10 runs; without the cut in 0 of 10.');
+    expect(describeFailureRate(smallest!, control, run)).toBe('Fails in 10 of 10 replays; without the cut in 0 of 10.');
   });
 
   it('names the kill after the final reads, if a failure needs only that', async () => {
@@ -79,7 +79,9 @@ describe('shrinking on processes', () => {
     const kill = { index: 0, kind: 'kill', targets: ['n1'], startedAt: 0, endedAt: 1, effect: null, bit: true };
     const record = parseFault({ ...kill, asked: { isFinal: true } });
     const run = { faults: [record], anomalyEndNs: 2e9 };
-    expect(describeFailureRate(smallest!, control, run)).toBe('Fails in 10 of 10 runs; without the kill in 0 of 10.');
+    expect(describeFailureRate(smallest!, control, run)).toBe(
+      'Fails in 10 of 10 replays; without the kill in 0 of 10.',
+    );
     expect(sizeOf(smallest!.spec, smallest!.failed!).faults).toBe(1);
   });
 
