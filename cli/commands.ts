@@ -22,7 +22,7 @@ export interface Subcommand {
 type GroupEntry = Pick<Subcommand, 'summary' | 'load'>;
 
 const GROUPS: { readonly [group: string]: { readonly [name: string]: GroupEntry } } = {
-  Test: {
+  'Main commands': {
     init: {
       summary: 'set up a project: ordeal.yaml, a nightly job, or starter files',
       load: async () => (await import('./init.ts')).createInitCommand,
@@ -35,13 +35,23 @@ const GROUPS: { readonly [group: string]: { readonly [name: string]: GroupEntry 
       summary: 'run many short, varied trials until one finds a violation',
       load: async () => (await import('./hunt/command.ts')).createHuntCommand,
     },
-    cluster: {
-      summary: 'use the built-in cluster by hand: put, get, kill, partition',
-      load: async () => (await import('./cluster/command.ts')).createClusterCommand,
+    nightly: {
+      summary: 'run the CI job: regressions, trials and a hunt, within a budget',
+      load: async () => (await import('./nightly/command.ts')).createNightlyCommand,
+    },
+    repro: {
+      summary: 'replay a failure or a trial, to see whether it still fails',
+      load: async () => (await import('./repro/command.ts')).createReproCommand,
     },
     check: {
       summary: 'judge history files, from Jepsen or from your own tests',
       load: async () => (await import('./check/command.ts')).createCheckCommand,
+    },
+  },
+  'More ways to test': {
+    cluster: {
+      summary: 'use the built-in cluster by hand: put, get, kill, partition',
+      load: async () => (await import('./cluster/command.ts')).createClusterCommand,
     },
     compare: {
       summary: 'run the same trial on several systems, and show what each lost',
@@ -73,10 +83,6 @@ const GROUPS: { readonly [group: string]: { readonly [name: string]: GroupEntry 
       summary: 'make a failing trial or history smaller',
       load: async () => (await import('./shrink/command.ts')).createShrinkCommand,
     },
-    repro: {
-      summary: 'replay a failure or a trial, to see whether it still fails',
-      load: async () => (await import('./repro/command.ts')).createReproCommand,
-    },
     export: {
       summary: "print a trial's history, or write the whole trial to a file",
       load: async () => (await import('./export.ts')).createExportCommand,
@@ -87,10 +93,6 @@ const GROUPS: { readonly [group: string]: { readonly [name: string]: GroupEntry 
     },
   },
   Automate: {
-    nightly: {
-      summary: 'run the CI job: regressions, trials and a hunt, within a budget',
-      load: async () => (await import('./nightly/command.ts')).createNightlyCommand,
-    },
     corpus: {
       summary: 'keep failures as regression tests, and run them',
       load: async () => (await import('./corpus.ts')).createCorpusCommand,
