@@ -72,6 +72,8 @@ export function createCompareCommand(setExitCode: (exitCode: number) => void): C
     clients: true,
     ratePerSecond: true,
     seed: true,
+    startMs: true,
+    recoveryMs: true,
   });
   return addOutputFlags(command)
     .addHelpText('after', formatExamples(EXAMPLES))

@@ -9,11 +9,13 @@ import { loadTrial } from '../trial/project/recorded.ts';
 import { loadTrialData, writeReport } from '../trial/trial-report.ts';
 import { judgeRecord } from '../trial/verdict/judge-record.ts';
 import { DEFAULT_RESULTS_FOLDER } from './flags/parsers.ts';
+import { createConfigOption } from './flags/project.ts';
 import { print, printProblem } from './output/print.ts';
 
 interface ReportFlags {
   readonly store: string;
   readonly format: string;
+  readonly config?: string;
 }
 
 const FORMATS = ['html', 'svg', 'md'];
@@ -27,6 +29,7 @@ export function createReportCommand(setExitCode: (exitCode: number) => void): Co
       'html writes the page; svg and md print the proof of the violation, for an issue tracker',
       'html',
     )
+    .addOption(createConfigOption())
     .option('--store <dir>', 'the results folder', DEFAULT_RESULTS_FOLDER)
     .action(async (reference: string, flags: ReportFlags) => {
       if (!FORMATS.includes(flags.format)) throw new InputError(describeUnknownName('format', flags.format, FORMATS));
@@ -36,7 +39,7 @@ export function createReportCommand(setExitCode: (exitCode: number) => void): Co
       const trial = database.getTrial(reference);
       if (trial.state === 'running') throw new InputError(`trial ${trial.id} is still running`);
       if (trial.verdict === null) {
-        const loaded = await loadTrial(database, trial);
+        const loaded = await loadTrial(database, trial, { config: flags.config });
         for (const { text } of loaded.changes) printProblem(text);
         await judgeRecord(database, loaded.trial);
       }

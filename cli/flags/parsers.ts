@@ -28,6 +28,11 @@ export function parseThreadsFlag(text: string): number {
   return threads;
 }
 
+export const createThreadsOption = (): Option =>
+  new Option('--threads <n>', 'the most trials to run at once (default: as many as the machine can handle)').argParser(
+    parseThreadsFlag,
+  );
+
 export function parsePositiveDurationFlag(text: string): number {
   const milliseconds = parseDurationFlag(text);
   if (milliseconds <= 0) throw new InvalidArgumentError('the limit cannot be 0; write for example 500ms.');
@@ -89,11 +94,13 @@ export interface OutputFlags {
 
 export const createVerboseOption = (): Option => new Option('--verbose', 'print all details, and more progress');
 
+export const createQuietOption = (): Option => new Option('--quiet', 'no progress on standard error');
+
 /** For commands that run trials. `json` says what `--json` prints. */
 export function addOutputFlags(command: Command, json = 'one JSON object'): Command {
   return command
     .option('--store <dir>', 'the results folder, for trials and their reports', DEFAULT_RESULTS_FOLDER)
     .option('--json', `print ${json} instead of text`)
     .addOption(createVerboseOption())
-    .option('--quiet', 'no progress on standard error');
+    .addOption(createQuietOption());
 }

@@ -25,7 +25,12 @@ import { chooseDate } from '../../trial/spec/date.ts';
 import { parseDurationFlag, parseListFlag } from '../../trial/spec/flag-values.ts';
 import { requireHostSupport } from '../../trial/spec/possible-faults.ts';
 import { buildStore } from '../build.ts';
-import { createVerboseOption, DEFAULT_RESULTS_FOLDER } from '../flags/parsers.ts';
+import {
+  createQuietOption,
+  createThreadsOption,
+  createVerboseOption,
+  DEFAULT_RESULTS_FOLDER,
+} from '../flags/parsers.ts';
 import { createConfigOption } from '../flags/project.ts';
 import { withInterruptibleRunner } from '../interruptible.ts';
 import { formatExamples, type HelpExample } from '../output/help-text.ts';
@@ -46,6 +51,7 @@ interface NightlyFlags extends EarlierRunsFlags {
   readonly date?: string;
   readonly queue?: string;
   readonly shard?: Shard;
+  readonly threads?: number;
   readonly bug?: string[];
   readonly dryRun?: boolean;
   readonly json?: boolean;
@@ -91,6 +97,7 @@ export function createNightlyCommand(setExitCode: (exitCode: number) => void): C
     .option('--seed-of <date>', 'use the plan of this date, such as 2026-11-20 (default: today, UTC)', parseDateFlag)
     .option('--date <date>', 'the date that simulated servers and programs see, as for run; regressions keep their own')
     .option('--shard <i/n>', 'the i-th of n parts of the plan, for n machines', parseShardFlag)
+    .addOption(createThreadsOption())
     .addOption(
       new Option(
         '--queue <url>',
@@ -105,7 +112,7 @@ export function createNightlyCommand(setExitCode: (exitCode: number) => void): C
     .option('--dry-run', 'print the plan and exit; a system is started briefly if its workloads must be chosen')
     .option('--json', 'print the result as one JSON object')
     .addOption(createVerboseOption())
-    .option('--quiet', 'no progress on standard error')
+    .addOption(createQuietOption())
     .addHelpText('after', formatExamples(EXAMPLES))
     .addHelpText('after', HELP_NOTES)
     .action(async (flags: NightlyFlags) => {
@@ -120,14 +127,17 @@ async function runNightly(flags: NightlyFlags): Promise<number> {
   const { file, config: configured, regressions, notes } = await loadNightlyInputs(flags);
   for (const note of notes) printProblem(note);
   const simulatedDate = chooseDate(flags.date);
-  const { discoveries, isInterrupted } = await withInterruptibleRunner({}, async (runner, signal) => ({
-    discoveries: await discoverWorkloads(configured, {
-      runner,
-      signal: abortAfter(configured.budget, signal),
-      date: simulatedDate,
+  const { discoveries, isInterrupted } = await withInterruptibleRunner(
+    { max: flags.threads },
+    async (runner, signal) => ({
+      discoveries: await discoverWorkloads(configured, {
+        runner,
+        signal: abortAfter(configured.budget, signal),
+        date: simulatedDate,
+      }),
+      isInterrupted: signal.aborted,
     }),
-    isInterrupted: signal.aborted,
-  }));
+  );
   const discoveredWorkloads = discoveries.map(({ system, settings, workloads }) => ({ system, settings, workloads }));
   const config = { ...configured, discoveredWorkloads };
   const date = flags.seedOf ?? readUtcDate();
@@ -188,6 +198,7 @@ async function runNightly(flags: NightlyFlags): Promise<number> {
       id: shard === null && plan.bugs.length === 0 ? runLog.claimId(plan.date) : runLog.freshId(plan.date),
       code,
       remote: queued,
+      threads: flags.threads,
       planningMs,
       discoveries,
       shard,

@@ -51,6 +51,8 @@ export interface ItemOptions {
   readonly isShard?: boolean;
   /** The items of this run that have ended. A queue's worker does not know them, and shrinks nothing. */
   readonly finished?: readonly NightlyItem[];
+  /** The most trials that this machine runs at once. */
+  readonly threads?: number | undefined;
   readonly onProgress: (text: string) => void;
   readonly signal: AbortSignal;
 }

@@ -38,7 +38,7 @@ export interface RemoteItemRunner extends Pick<Runner, 'runExclusively'> {
   run(item: PlanItem, options: ItemOptions): Promise<readonly ItemResult[] | string>;
 }
 
-export interface NightlyRunOptions {
+export interface NightlyRunOptions extends Pick<ItemOptions, 'threads'> {
   readonly remote?: RemoteItemRunner | undefined;
   readonly id: string;
   /** The shard to run, or null for the whole nightly run. `plan` holds only this shard's items. */
@@ -65,7 +65,7 @@ const SENTENCE_CHARS_MAX = 3000;
 
 /** Runs a plan and resolves with the nightly run's record, even if items failed. */
 export async function executeNightlyRun(plan: NightlyPlan, options: NightlyRunOptions): Promise<NightlyRun> {
-  const { shard, signal, onChange, memory = NO_MEMORY, code = readTestedCode() } = options;
+  const { shard, signal, threads, onChange, memory = NO_MEMORY, code = readTestedCode() } = options;
   const settings = { config: options.config, ...options.targetOverrides, expected: memory.expected };
   const source = createNightlySource(options.paths.store, settings);
   const paths = { ...options.paths, date: plan.date, config: options.config };
@@ -126,6 +126,7 @@ export async function executeNightlyRun(plan: NightlyPlan, options: NightlyRunOp
     paths,
     signal,
     source,
+    threads,
     runStartedAt: record.startedAt,
     isShard: shard !== null,
     finished: record.items.filter((item) => item.state === 'done' && !isCarried(item)),
@@ -205,10 +206,12 @@ export async function executeNightlyRun(plan: NightlyPlan, options: NightlyRunOp
   for (const discovery of options.discoveries ?? [])
     if (listDiscoveryFailures(discovery).length > 0) await listDiscoveryFinds(discovery, plan, tracker);
   if (memory.open.length > 0)
-    await withRunner({}, (runner) => runReplays(plan, tracker, { ...options, ...memory, source, runner, code }));
+    await withRunner({ max: threads }, (runner) =>
+      runReplays(plan, tracker, { ...options, ...memory, source, runner, code }),
+    );
   await (options.remote
     ? runRemotely(plan, tracker, signal, options.remote)
-    : withRunner({}, (runner) => runLocally(plan, tracker, signal, runner)));
+    : withRunner({ max: threads }, (runner) => runLocally(plan, tracker, signal, runner)));
   publish();
   for (const item of buildMissedFaultItems(plan, record.items)) items.set(item.id, item);
   publish({ endedAt: Date.now(), interrupted: signal.aborted }, (carried) =>
@@ -257,7 +260,9 @@ async function listDiscoveryFinds(
   const item = buildDiscoveryItem(discovery);
   const options = { ...tracker.begin(item), definitions, budgetMs: 0, limitMs: Math.max(0, tracker.budget.leftMs) / 2 };
   const store = openResultsDatabase(options.paths.store, 'write');
-  const keeping = withRunner({}, (runner) => keepDiscoveryFinds(discovery, { ...options, store, runner }));
+  const keeping = withRunner({ max: options.threads }, (runner) =>
+    keepDiscoveryFinds(discovery, { ...options, store, runner }),
+  );
   tracker.end(item, await keeping.finally(() => store.close()), 0);
 }
 

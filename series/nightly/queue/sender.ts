@@ -160,7 +160,7 @@ function runDistributedHunt(
     };
     return { ...remote, run };
   };
-  return withRunner({}, (runner) => {
+  return withRunner({ max: options.threads }, (runner) => {
     runner.runExclusively = sender.runExclusively;
     return runPlanItem(item, { ...options, runner, createExecutor });
   });

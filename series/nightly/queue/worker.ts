@@ -68,7 +68,7 @@ export async function acceptNightlyRun(
   const canaries = new Map<string, SentResult>();
   // A canary on an existing cluster needs exclusive access, so it runs later, as a job.
   for (const item of items.filter((planned) => planned.kind === 'canary' && !usesExistingCluster(planned.hunted))) {
-    const result = await runItem(item, definitions, signal);
+    const result = await runItem(item, definitions, signal, threads);
     if (result.outcome !== 'pass') throw new Error(`the worker missed ${item.id}: ${result.sentence}`);
     canaries.set(item.id, result);
   }
@@ -87,7 +87,7 @@ export async function acceptNightlyRun(
         return runBatch({ ...job.scenarios, target: item.hunted, bugs, examines: job.examines }, job, runner, stop);
       if (item === undefined || item.kind === 'hunt' || 'from' in job)
         throw new Error('the job is not in the plan of this nightly run');
-      return canaries.get(item.id) ?? runItem(item, definitions, stop);
+      return canaries.get(item.id) ?? runItem(item, definitions, stop, threads);
     },
     close: () => runner.close(),
   };
@@ -97,7 +97,12 @@ export async function acceptNightlyRun(
 type SentResult = ItemResult & { readonly packed: string | undefined; readonly wallMs: number };
 
 /** Runs an item as a local nightly run does, in a folder that is deleted afterwards. */
-async function runItem(item: PlanItem, definitions: Definitions, signal: AbortSignal): Promise<SentResult> {
+async function runItem(
+  item: PlanItem,
+  definitions: Definitions,
+  signal: AbortSignal,
+  threads?: number,
+): Promise<SentResult> {
   signal.throwIfAborted();
   const startedAt = performance.now();
   const out = createTemporaryFolder().path;
@@ -114,7 +119,9 @@ async function runItem(item: PlanItem, definitions: Definitions, signal: AbortSi
       runStartedAt: 0,
       onProgress() {},
     };
-    const [result] = (await withRunner({}, (runner) => runPlanItem(item, { ...options, runner }))) as [ItemResult];
+    const [result] = (await withRunner({ max: threads }, (runner) => runPlanItem(item, { ...options, runner }))) as [
+      ItemResult,
+    ];
     const packed =
       result.trial === null || result.bundle === null
         ? undefined
