@@ -6,6 +6,7 @@
 
 import { Command } from 'commander';
 import { plantedBugs } from '../trial/spec/choices.ts';
+import { printJson } from './output/print.ts';
 
 const INDENT = ' '.repeat(33);
 const USAGE_NOTES = `
@@ -22,9 +23,7 @@ export function createBugsCommand(setExitCode: (exitCode: number) => void): Comm
     .action((flags: { json?: boolean }) => {
       if (flags.json)
         for (const { name, group, what, exposedBy, breaks, source, aid } of plantedBugs())
-          process.stdout.write(
-            `${JSON.stringify({ name, group, what, exposedBy, breaks, source, aid: aid?.why ?? null })}\n`,
-          );
+          printJson({ name, group, what, exposedBy, breaks, source, aid: aid?.why ?? null });
       else {
         for (const group of new Set(plantedBugs().map((bug) => bug.group))) {
           process.stdout.write(`\n${group}\n`);

@@ -181,12 +181,7 @@ function buildComparisonResult(
   };
 }
 
-function buildComparisonJson(
-  trials: readonly SystemResult[],
-  pagePath: string,
-  seed: number,
-  workload: string,
-): object {
+function buildComparisonJson(trials: readonly SystemResult[], pagePath: string, seed: number, workload: string) {
   return {
     sentence: describeComparison(trials),
     seed,

@@ -15,7 +15,7 @@ import { addJudgeFlags, type JudgeFlags, resolveJudgeFlags } from './flags/check
 import { createMapOption, resolveMapFlag } from './flags/map.ts';
 import { DEFAULT_RESULTS_FOLDER, parseColumnsFlag } from './flags/parsers.ts';
 import { listNotes } from './output/notes.ts';
-import { print, printStderr } from './output/print.ts';
+import { print, printJson, printStderr } from './output/print.ts';
 import { findOrImportTrial, openDatabaseFor } from './trial-argument.ts';
 
 interface ImportFlags extends JudgeFlags {
@@ -52,7 +52,8 @@ export function createImportCommand(setExitCode: (exitCode: number) => void): Co
           : await importHistory(database, file, { ...checkerSettings.importOptions, ...source }, 'import');
       const { id, outcome } = trial;
       const { reportPath: report } = writeReport(database, id);
-      print(flags.json ? `${JSON.stringify({ trial: id, outcome, report })}\n` : `${id}\n`);
+      if (flags.json) printJson({ trial: id, outcome, report });
+      else print(`${id}\n`);
       if (!flags.json && outcome !== 'pass') printStderr(`its verdict is: ${outcome}\n`);
       const notes = listNotes({ notes: historySourceOf(trial)?.notes, verdict: parseStoredVerdict(trial) });
       for (const note of notes) printStderr(`note: ${escapeToOneLine(note)}\n`);

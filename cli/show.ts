@@ -1,6 +1,7 @@
 /** `ordeal show`: list the trials in the results folder, or print one. */
 
 import { Command } from 'commander';
+import type { Verdict } from '../checker/verdict.ts';
 import { findFaultPeriods } from '../diagnosis/faults/find-periods.ts';
 import { formatExactJson } from '../history/formats/writers/json-number.ts';
 import { describeHistoryChange } from '../history/store/changed-history.ts';
@@ -50,9 +51,12 @@ export function createShowCommand(setExitCode: (exitCode: number) => void): Comm
     });
 }
 
+const buildTrialJson = (trial: TrialRow) => ({ ...trial, verdict: trial.verdict as Verdict | null });
+
 function printTrialList(database: ResultsDatabase, flags: ShowFlags): void {
   const trials = database.listTrials(flags.limit);
-  if (flags.json) for (const trial of trials) printJson({ ...trial, anomaly: listedTitle(database, trial) });
+  if (flags.json)
+    for (const trial of trials) printJson({ ...buildTrialJson(trial), anomaly: listedTitle(database, trial) });
   else print(formatTrialRows(database, trials) + formatOpenFailures(database, flags));
   if (trials.length === 0) printStderr('no trials yet: `ordeal run` makes one\n');
 }
@@ -110,7 +114,7 @@ function printTrialDetails(database: ResultsDatabase, trial: TrialRow, flags: Sh
   const change = describeHistoryChange(database, trial);
   if (flags.json) {
     const operations = database.countOperations(trial.id);
-    printJson({ ...trial, operations, changed: change !== null });
+    printJson({ ...buildTrialJson(trial), operations, changed: change !== null });
     return;
   }
   print(`${formatTrialRow(database, trial)}\n`);

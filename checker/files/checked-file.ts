@@ -16,15 +16,19 @@ export interface FileCheckOptions extends JudgeOptions, Omit<ReadHistoryOptions,
 }
 
 export interface CheckedFile {
+  /** Its path. */
   readonly file: string;
-  /** Whether the history is linearizable. Trivially true for a vacuous history. */
+  /** Whether the history satisfies its consistency model. It is true for a vacuous history too. */
   readonly valid: true | false | 'unknown';
+  /** Test this to decide whether the file passed. */
   readonly outcome: TrialOutcome;
   /** The number of operations read from the file. */
   readonly ops: number;
   /** Time spent reading and judging. */
   readonly ms: number;
+  /** The model that judged it. */
   readonly model: string | null;
+  /** The format that was read. */
   readonly format: string | null;
   /** Notes for the user on any non-obvious choices made while reading the file. */
   readonly notes: readonly string[];
@@ -40,6 +44,7 @@ export interface CheckedFile {
   readonly operations: readonly Operation[];
   /** Enough of them to describe a violation. */
   readonly listSuspects?: () => readonly Operation[];
+  /** How the file writes its times and names its clients. */
   readonly notation?: Notation;
   /** What the reader understood of the file, even if it then refused it. */
   readonly reading?: ParseSummary;

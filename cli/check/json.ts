@@ -7,7 +7,7 @@ import { addSentences } from '../../checker/explain/describe-isolation.ts';
 import type { CheckedFile } from '../../checker/files/checked-file.ts';
 import { formatFileTime } from '../../history/notation.ts';
 
-export function buildCheckedFileJson(checked: CheckedFile): object {
+export function buildCheckedFileJson(checked: CheckedFile) {
   const { file, valid, outcome, ops, ms, model, format, notes, error, verdict } = checked;
   const common = { file, valid, outcome, ops, ms, model, format, notes };
   if (verdict === null) return { ...common, error, starterMap: checked.starterMap };
@@ -24,7 +24,7 @@ export function buildCheckedFileJson(checked: CheckedFile): object {
 }
 
 /** Lists the operation that each anomaly blames, with its position, client and times as the file writes them. */
-function listCulprits(checked: CheckedFile): object[] {
+function listCulprits(checked: CheckedFile) {
   const { verdict, notation, placeOf } = checked;
   const formatTime = (time: number | null): string | null =>
     time === null ? null : notation?.clock === undefined ? String(time) : formatFileTime(time, notation.clock);

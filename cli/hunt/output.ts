@@ -405,7 +405,7 @@ export function formatAllBugsSummary(
   return `${lines.join('\n')}\n`;
 }
 
-export function buildHuntJson(result: HuntResult, flags: HuntFlags): object {
+export function buildHuntJson(result: HuntResult, flags: HuntFlags) {
   const { main, tally, effort, finds, brokenOrUnknown, kept } = result;
   const lastPart = result.onProcesses ?? main;
   const outcome = outcomeOf(result);
@@ -476,7 +476,7 @@ export function buildHuntJson(result: HuntResult, flags: HuntFlags): object {
   };
 }
 
-function buildGroupJson(group: FindGroup, result: HuntResult): object {
+function buildGroupJson(group: FindGroup, result: HuntResult) {
   const { finds, besideSentence } = group;
   const stored = findStored(exampleOf(group), result);
   return {
@@ -489,7 +489,7 @@ function buildGroupJson(group: FindGroup, result: HuntResult): object {
   };
 }
 
-function buildSeedJson(trial: TrialSummary): object {
+function buildSeedJson(trial: TrialSummary) {
   const { seed, outcome, oracle, shape, summary, reasons, operations, virtualNs, traceHash } = trial;
   const fields = { seed, outcome, oracle, shape, summary, reason: reasons[0], operations, virtualNs, traceHash };
   const purpose = publicNameOf(purposeOf(trial));
@@ -503,7 +503,7 @@ function buildSeedJson(trial: TrialSummary): object {
   };
 }
 
-function buildShrunkJson(shrunk: ShrunkFind | null): object | null {
+function buildShrunkJson(shrunk: ShrunkFind | null) {
   if (shrunk === null) return null;
   const { before, after, minimal, endedEarly, scenario, steps } = shrunk;
   return {

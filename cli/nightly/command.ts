@@ -151,6 +151,7 @@ async function runNightly(flags: NightlyFlags): Promise<number> {
   const shard = flags.shard ?? null;
   const plan = shard === null ? fullPlan : selectShard(fullPlan, shard);
   if (flags.dryRun) {
+    // Schema: nightly-dry-run
     if (flags.json) printJson(plan);
     else print(describePlan(plan, shard));
     const finds = discoveries.flatMap(({ tally }) => [...tally.finds.keys()]);

@@ -83,6 +83,7 @@ async function judgeCommit(
   runStep: (options: BisectOptions & { readonly isBuilt: boolean }) => Promise<BisectVerdict>,
 ): Promise<number> {
   const printVerdict = (verdict: BisectVerdict): number => {
+    // Schema: repro-bisect
     if (flags.json) printJson({ trial: name, ...verdict });
     else print(`${name}: ${verdict.commit}: ${escapeToOneLine(verdict.why)}\n`);
     if (verdict.commit === 'skip' && isMarkedGood()) throw new Error(UNCONFIRMED_GOOD_COMMIT);

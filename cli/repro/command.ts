@@ -217,6 +217,7 @@ async function rejudgeFile(file: string, flags: ReproFlags): Promise<number> {
       `${file} is a history: it can be judged again, but not replayed (--tries, --without, --world)`,
     );
   const checked = await checkFile(file, (await resolveJudgeFlags(flags)).options);
+  // Schema: check
   if (flags.json) printJson(buildCheckedFileJson(checked));
   else {
     const { outcome, error, model, ops } = checked;
@@ -265,6 +266,7 @@ async function reproduceRecord(
   if (isImportedHistory(trial)) {
     if (flags.debug) throw new InputError(`--debug: ${trial.id} is an imported history, so there is nothing to replay`);
     const { outcome, model } = await judgeAsStored(trial, [...database.readOperations(trial.id)]);
+    // Schema: repro-imported
     if (flags.json) printJson({ trial: trial.id, outcome, model });
     else {
       const headline = formatVerdict(outcome, `by the model ${model}; an imported history has nothing to replay`);

@@ -110,6 +110,7 @@ export async function findFirstBadCommit(typed: string, reference: string, from:
   const files = found && listGitNames(clone, 'show', ...SHOW_NAMES, found.commit, '--');
   if (flags.json) {
     const commits = candidates.map(({ commit }) => commit);
+    // Schema: repro-bisect-from
     printJson({ failure: id, commit: found?.commit ?? null, files: files ?? [], candidates: commits, steps });
   } else {
     const again = formatNextStep('found', typed, ...buildTrialFlags(flags));

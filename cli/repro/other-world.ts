@@ -73,6 +73,7 @@ export async function reproduceInOtherWorld(
     const context = { ...input, oracle, runner, signal };
     const result = await (isSimulated({ world }) ? reproduceInSimulator(context) : reproduceOnProcesses(context));
     if (result.failed?.stored) keepAnomalyName(input.store, result.failed.stored.id, trial.id);
+    // Schema: repro-world
     if (flags.json) printJson(buildSearchJson(world, result, context));
     else print(formatSearchResult(world, result, context));
     return signal.aborted && result.failed === undefined ? EXIT_INTERRUPTED : exitCodeOf(outcomeOf(result));
@@ -168,7 +169,7 @@ function formatSearchResult(world: WorldName, result: SearchResult, { store, tri
   return formatResult({ headline, notes, next: [['next', next]] }, flags);
 }
 
-function buildSearchJson(world: WorldName, result: SearchResult, { trial, oracle }: Context): object {
+function buildSearchJson(world: WorldName, result: SearchResult, { trial, oracle }: Context) {
   const { tries, same, failed, isExact, problem } = result;
   return {
     trial: trial.id,

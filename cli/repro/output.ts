@@ -255,7 +255,7 @@ export function formatReproTotal(outcomes: ReadonlyMap<string, TrialOutcome>): s
   return `\n${formatVerdict(worstOf([...outcomes.values()]), `of ${outcomes.size} failures: ${counts.join('; ')}`)}\n`;
 }
 
-export function buildReproJson(summary: ReproSummary): object {
+export function buildReproJson(summary: ReproSummary) {
   const { trial, rejudged, warning, rate, recurrence, recorded, sameTrace } = summary;
   const nearby = findNearbyViolation(summary);
   const recurrences = recurrence?.answer === 'recurs' ? 1 : 0;

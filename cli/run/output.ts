@@ -215,7 +215,7 @@ function warnOfMissingReport(trial: string, why: string, resultsFolder: string):
 const isTooShortForFaults = ({ verdict, virtualNs }: JudgedTrial): boolean =>
   virtualNs < 30e9 && faultsLackedTime(verdict);
 
-function buildTrialJson(result: JudgedTrial, spec: CompleteSpec, ms: number, sentence: string): object {
+function buildTrialJson(result: JudgedTrial, spec: CompleteSpec, ms: number, sentence: string) {
   const { verdict, oracle } = result;
   const { ok, fail, info } = verdict.statistics;
   return {

@@ -160,18 +160,18 @@ function describeEffort({ trials: tried, virtualNs, wallMs }: Effort): string {
   return `${tried} tried in ${formatDuration(wallMs * 1e6)} (${formatDuration(virtualNs)} of virtual time)`;
 }
 
-export function buildStoredShrinkJson(shrunk: StoredShrink): object {
+export function buildStoredShrinkJson(shrunk: StoredShrink) {
   const { trial, before, after, tried, minimal, endedEarly, steps, traceHash } = shrunk;
   return { trial: trial.id, before, after, tried, minimal, endedEarly, steps, traceHash, report: trial.reportPath };
 }
 
-export const buildWorldsJson = ({ search, simulated, processes }: WorldResults): object => ({
+export const buildWorldsJson = ({ search, simulated, processes }: WorldResults) => ({
   search: search && buildSearchJson(search),
   simulated: simulated && buildStoredShrinkJson(simulated),
   processes: processes && buildProcessShrinkJson(processes),
 });
 
-function buildSearchJson({ trials: tried, virtualNs, wallMs, found, problem }: ReplayResult): object {
+function buildSearchJson({ trials: tried, virtualNs, wallMs, found, problem }: ReplayResult) {
   return { tried, virtualMs: Math.round(virtualNs / 1e6), ms: Math.round(wallMs), how: found?.how ?? null, problem };
 }
 
@@ -185,7 +185,7 @@ function whyNotShrunk({ tried, minimal, problem, recurred }: ProcessShrinkResult
   return `not shrunk on processes: ${found}${minimal ? '' : '; the search ended early, and may need a larger --budget'}`;
 }
 
-function buildProcessShrinkJson({ found, ...effort }: ProcessShrinkResult): object {
+function buildProcessShrinkJson({ found, ...effort }: ProcessShrinkResult) {
   return { ...effort, ...found, trial: found?.trial.id ?? null, report: found?.trial.reportPath ?? null };
 }
 

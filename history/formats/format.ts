@@ -11,12 +11,15 @@ export interface Advice {
 /** The error for an invalid file. It gives the file, the line, the problem and what was expected. */
 export class HistoryError extends Error {
   override readonly name = 'HistoryError';
+  /** The line with the problem, if there is one. */
   readonly line: number | null;
+  /** The line, with a fraction that tells its records apart. */
   readonly location: Location | null;
   /** The message without its line and its advice. */
   readonly problem: string;
   /** The message without its line. */
   what: string;
+  /** Options that may fix the file, each with its part of the message. */
   readonly advice: Advice[] = [];
 
   constructor(message: string, location: Location | null = null) {

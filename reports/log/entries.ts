@@ -180,5 +180,6 @@ export function formatEntry({ at, kind, node, text }: TrialLogEntry, nodeWidth: 
 
 /** One line of JSON. An I/O event adds all its fields. */
 export function formatEntryAsJson({ at, kind, node, text, event }: TrialLogEntry): string {
+  // Schema: logs
   return `${escapeInvisible(JSON.stringify({ at, kind, node, text, ...event }))}\n`;
 }

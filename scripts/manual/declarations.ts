@@ -1,6 +1,6 @@
 /**
  * Reads the public types and their doc comments with the TypeScript compiler's API, for the tables of the reference
- * pages (pages.ts). This is the only file that uses that API.
+ * pages (pages.ts).
  */
 
 import { fileURLToPath } from 'node:url';
@@ -13,7 +13,7 @@ import {
 import { API, type Symbol as Declared, type Project, SymbolFlags, type Type } from 'typescript/sync';
 import { code, type DocumentedField } from './field.ts';
 
-const pathOf = (file: string): string => fileURLToPath(new URL(`../../${file}`, import.meta.url));
+export const pathOf = (file: string): string => fileURLToPath(new URL(`../../${file}`, import.meta.url));
 
 /** Types are looked up in these files, in this order. The others declare parts of what index.ts exports. */
 const FILES = [
@@ -26,10 +26,8 @@ const FILES = [
 
 export class Declarations {
   readonly #api = new API({ cwd: pathOf('.') });
-  readonly #project = this.#api
-    .createSnapshot({ openProjects: [pathOf('tsconfig.types.json')] })
-    .getProjects()[0] as Project;
-  readonly #checker = this.#project.checker;
+  readonly project = this.#api.createSnapshot({ openProjects: [pathOf('tsconfig.json')] }).getProjects()[0] as Project;
+  readonly #checker = this.project.checker;
 
   /** The names that index.ts exports. */
   exports(): string[] {
@@ -59,7 +57,7 @@ export class Declarations {
   }
 
   #exportsOf(file: string): readonly Declared[] {
-    const module = this.#checker.getSymbolAtLocation(this.#project.program.getSourceFile(pathOf(file))!);
+    const module = this.#checker.getSymbolAtLocation(this.project.program.getSourceFile(pathOf(file))!);
     return this.#checker.getExportsOfModule(module!);
   }
 
@@ -77,7 +75,7 @@ export class Declarations {
       meaning: this.#checker.getDocumentationCommentOfSymbol(property).replace(/\s+/g, ' ').trim(),
       isRequired: !(property.flags & SymbolFlags.Optional),
     };
-    const node = property.declarations[0]?.resolve(this.#project);
+    const node = property.declarations[0]?.resolve(this.project);
     if (node !== undefined && isMethodSignatureDeclaration(node)) {
       const parameters = node.parameters.map(
         ({ name, questionToken }) => `${name.getText()}${questionToken ? '?' : ''}`,

@@ -4,7 +4,8 @@
  *
  *     <!-- settings of System: name summary -->   generated, with defaults; without names, all fields
  *     <!-- fields of Node -->                     generated, without defaults
- *     <!-- by hand: Verdict -->                   left alone; a test compares its fields with the subject's
+ *     <!-- by hand: Model -->                     left alone; a test compares its fields with the subject's
+ *     <!-- names in spec -->                      the same, but each row has a path and the names of fields in it
  *     <!-- scenarios -->                          generated from the table of a hunt's scenarios
  */
 
@@ -16,7 +17,7 @@ import { type DocumentedField, formatFieldTable } from './field.ts';
 import { formatScenarioTable } from './scenarios.ts';
 import { listSchemaFields } from './schema-fields.ts';
 
-export const PAGES = ['library', 'system-file', 'node-file', 'client-protocol', 'spec', 'ordeal-yaml', 'json-output']
+export const PAGES = ['library', 'configuration', 'nodes', 'client-protocol', 'spec']
   .map((name) => `reference/${name}`)
   .concat('internals/scenarios')
   .map((name) => fileURLToPath(new URL(`../../docs/${name}.md`, import.meta.url)));

@@ -152,6 +152,7 @@ export function writeNightlyOutput(directory: string, page: NightlyPage): void {
     ['junit.xml', renderJUnit(run, directory)],
     ['summary.md', renderSummary(page, directory)],
     ['index.html', renderIndex(page)],
+    // Schema: result-file
     [RESULT_FILE, `${JSON.stringify(result, null, 1)}\n`],
   ];
   // A build that cleans the project may have removed it.

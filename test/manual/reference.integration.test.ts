@@ -1,15 +1,17 @@
 /**
- * The reference pages describe every export and field, their examples work, and the tables of JSON match what commands
- * print.
+ * The reference pages describe every export and field, their examples work, and what commands print matches the
+ * JSON Schema.
  */
 
 import { cpSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
+import { Ajv2020 } from 'ajv/dist/2020.js';
 import { afterAll, describe, expect, it, onTestFinished } from 'vitest';
 import { buildProgram, listCommands } from '../../cli/main.ts';
 import { BUILT_IN_FAULTS } from '../../nemesis/registry.ts';
-import { Declarations } from '../../scripts/manual/declarations.ts';
+import { Declarations, pathOf } from '../../scripts/manual/declarations.ts';
+import { buildOutputSchema, SCHEMA_FILE } from '../../scripts/manual/json-schema.ts';
 import { PAGES, refreshTables, SCHEMAS } from '../../scripts/manual/pages.ts';
 import { configSchema } from '../../trial/project/config.ts';
 import { parseYaml } from '../../trial/project/yaml-file.ts';
@@ -39,6 +41,12 @@ const rows = all(
       name,
       isOptional: rest.includes('| Only '),
     })),
+  ),
+);
+/** The paths in the tables that only name fields: "spec.schedule.round". */
+const namedPaths = all(/^<!-- names in (\w+) -->\n\n.*\n.*\n((?:\|.*\n)+)/gm).flatMap(([subject, table]) =>
+  all(/^\| (?:`(.*?)`|.*?) \|(.*)$/gm, table).flatMap(([parent, names]) =>
+    all(/`(\w+)`/g, names).map(([name]) => [subject, parent, name].filter(Boolean).join('.')),
   ),
 );
 const listDescribedFields = (subject: string): string[] =>
@@ -73,24 +81,30 @@ describe('the tables', () => {
       'drained',
       'timeless',
     ],
-    CheckedFile: ['listSuspects'],
     Finding: ['found', 'confirmedBy'],
   };
+  /** The manual leaves the fields of results to the shipped types, and those of a verdict to the JSON Schema. */
+  const RESULTS = ['CheckedFile', 'HistoryError', 'InputError', 'OrdealError', 'PassedTrial', 'ReadHistory'];
+  it.each(RESULTS)('leave %s to doc comments', (type) => {
+    // An error's name is that of its class.
+    expect(declarations.fieldsOf(type).filter(({ name, meaning }) => name !== 'name' && meaning === '')).toEqual([]);
+  });
+
   const subjects = rows.flatMap(({ subject }) => (/^[A-Z]/.test(subject) ? subject.split(' ') : []));
-  it.each(sortUnique([...declarations.exports().filter((name) => /^[A-Z]/.test(name)), ...subjects]))(
-    'describe exactly the fields of %s',
-    (type) => {
-      const fields = declarations.fieldsOf(type).flatMap(({ name }) => (INTERNAL[type]?.includes(name) ? [] : name));
-      // An error's name is that of its class.
-      const own = type.endsWith('Error') || type === 'NotDone' ? fields.filter((name) => name !== 'name') : fields;
-      expect(sortUnique([...listDescribedFields(type), ...listDescribedFields(SHARES[type] ?? type)])).toEqual(
-        sortUnique(own),
-      );
-    },
-  );
+  const types = declarations.exports().filter((name) => /^[A-Z]/.test(name) && ![...RESULTS, 'Verdict'].includes(name));
+  it.each(sortUnique([...types, ...subjects]))('describe exactly the fields of %s', (type) => {
+    const fields = declarations.fieldsOf(type).flatMap(({ name }) => (INTERNAL[type]?.includes(name) ? [] : name));
+    const own = type === 'NotDone' ? fields.filter((name) => name !== 'name') : fields;
+    expect(sortUnique([...listDescribedFields(type), ...listDescribedFields(SHARES[type] ?? type)])).toEqual(
+      sortUnique(own),
+    );
+  });
 
   it.each([...SCHEMAS])('describe exactly the fields of the %s', (schema, fields) => {
-    const paths = rows.map(({ subject, name }) => `${subject}.${name}`).filter((one) => one.startsWith(`${schema}.`));
+    const paths = rows
+      .map(({ subject, name }) => `${subject}.${name}`)
+      .concat(namedPaths)
+      .filter((one) => one.startsWith(`${schema}.`));
     // The page explains ranges in a sentence.
     const wanted = fields.filter(({ name }) => !/Ns\.(min|max)$/.test(name));
     expect(sortUnique(paths)).toEqual(sortUnique(wanted.map(({ name }) => `${schema}.${name}`)));
@@ -106,7 +120,7 @@ function folderFor(name: string): string {
   cpSync(new URL('../../examples/store.mjs', import.meta.url), path.join(folder, 'store.mjs'));
   writeFileSync(path.join(folder, 'package.json'), '{ "type": "module" }');
   for (const [file = '', text = ''] of EXAMPLE_FILES)
-    if (file !== 'ordeal.yaml' || name === 'ordeal-yaml.md') writeFileSync(path.join(folder, file), text);
+    if (file !== 'ordeal.yaml' || name === 'configuration.md') writeFileSync(path.join(folder, file), text);
   return folder;
 }
 
@@ -142,8 +156,6 @@ describe('the examples', () => {
       for (const [command = ''] of commands) {
         const ended = await ordealInProcess(folder, ...command.split(' '));
         expect(ended, ended.out + ended.err).toMatchObject({ code: 0 });
-        for (const [shown = ''] of all(/^```json\n(.*?)^```/gms, page))
-          expect(JSON.parse(ended.out)).toMatchObject(JSON.parse(shown));
       }
     },
   );
@@ -169,29 +181,31 @@ const STALE_READ = 'client,op,value,result,start,end\nann,write,1,,0,10\nann,wri
 const TRANSACTION =
   '{:process 0, :type :invoke, :f :txn, :value [[:append :x 7]]}\n{:process 0, :type :ok, :f :txn, :value [[:append :x 7]]}\n';
 
-/** Commands that share a store, in order, each with the table that describes its output. */
-const SESSIONS: { readonly [name: string]: readonly (readonly [table: string, command: string])[] } = {
+/** Commands that share a store, in order, each with the definition of its output in the schema. */
+const SESSIONS: { readonly [name: string]: readonly (readonly [definition: string, command: string])[] } = {
   'a simulated failure': [
     ['run', 'run --world simulator --bug follower-read --faults partition --time 2s --seed 1'],
     ['repro', 'repro latest'],
+    ['repro-bisect', 'repro latest --bisect'],
     ['shrink', 'shrink latest --threads 1'],
-    ['repro --world', 'repro latest --world processes --tries 1'],
+    ['repro-world', 'repro latest --world processes --tries 1'],
     ['show', 'show latest'],
+    ['show', 'show'],
     ['logs', 'logs latest --kind anomaly'],
     ['hunt', 'hunt --bug follower-read --seeds 20 --threads 1 --no-shrink'],
     ['prune', 'prune --older-than 1d --dry-run'],
   ],
   histories: [
     ['check', 'check stale.csv lists.edn package.json --explain'],
-    ['shrink file', 'shrink stale.csv'],
+    ['shrink-file', 'shrink stale.csv'],
     ['import', 'import stale.csv'],
-    ['repro imported', 'repro latest'],
-    ['shrink recorded', 'shrink latest'],
+    ['repro-imported', 'repro latest'],
+    ['shrink-recorded', 'shrink latest'],
   ],
   'a night': [
-    ['nightly --dry-run', 'nightly --config night.yaml --dry-run'],
+    ['nightly-dry-run', 'nightly --config night.yaml --dry-run'],
     ['nightly', 'nightly --config night.yaml --shard 1/1 --out shard'],
-    ['nightly', 'merge shard'],
+    ['nightly', 'merge shard --out merged'],
   ],
   'real processes': [
     ['compare', 'compare ./lists.js ./lists.js --workload list-append --faults none --time 100ms'],
@@ -199,28 +213,44 @@ const SESSIONS: { readonly [name: string]: readonly (readonly [table: string, co
   ],
   'this installation': [
     ['bugs', 'bugs'],
-    ['corpus run', 'corpus run --corpus corpus'],
+    ['corpus', 'corpus run --corpus corpus'],
     ['doctor', 'doctor'],
   ],
 };
 
-/** Each object has all fields of the table that are not optional, and no others. */
-function expectDescribed(table: string, lines: string): void {
-  const fields = rows.filter(({ kind, subject }) => kind === 'output:' && subject === table);
-  const compare = (object: { readonly [name: string]: unknown }, prefix: string): void => {
-    const here = fields.filter(({ name }) => name.startsWith(prefix) && !name.includes('.', prefix.length));
-    const wanted = here.filter(({ name, isOptional }) => !isOptional || name.slice(prefix.length) in object);
-    const printed = Object.keys(object).map((name) => prefix + name);
-    expect(sortUnique(wanted.map(({ name }) => name)), table).toEqual(sortUnique(printed));
-    for (const [name, value] of Object.entries(object))
-      if (fields.some((field) => field.name.startsWith(`${prefix}${name}[].`)))
-        for (const entry of value as (typeof object)[]) compare(entry, `${prefix}${name}[].`);
+/** Compiles the schema. Without the keyword `required`, it accepts parts of an output. */
+function compileSchema(kind: 'whole' | 'part'): (definition: string, json: string) => void {
+  const ajv = new Ajv2020({ allErrors: true, strictSchema: kind === 'whole' });
+  if (kind === 'part') ajv.removeKeyword('required');
+  ajv.addSchema(JSON.parse(readFileSync(SCHEMA_FILE, 'utf8')), 'output');
+  return (definition, json) => {
+    const validate = ajv.getSchema(`output#/$defs/${definition}`)!;
+    validate(JSON.parse(json));
+    expect(validate.errors, definition).toBeNull();
   };
-  for (const line of lines.trim().split('\n')) compare(JSON.parse(line), '');
 }
 
-describe('the tables of JSON', () => {
-  it('cover every command that has --json', async () => {
+describe('the JSON Schema', () => {
+  const expectValid = compileSchema('whole');
+
+  it('is up to date (else: node scripts/manual/write.ts)', () => {
+    expect(readFileSync(SCHEMA_FILE, 'utf8')).toBe(buildOutputSchema(declarations.project));
+  });
+
+  it('refuses an unknown field', () => {
+    expectValid('doctor', '{ "ok": true, "findings": [] }');
+    expect(() => expectValid('doctor', '{ "ok": true, "findings": [], "other": 1 }')).toThrow();
+  });
+
+  it('allows the examples of json.md', () => {
+    const expectValidPart = compileSchema('part');
+    const page = readFileSync(pathOf('docs/reference/json.md'), 'utf8');
+    const examples = all(/^## (\w+)\n.*?^```json\n(.*?)^```/gms, page);
+    expect(examples.length).toBeGreaterThan(0);
+    for (const [definition = '', json = ''] of examples) expectValidPart(definition, json);
+  });
+
+  it('covers every command that has --json', async () => {
     const commands = listCommands(await buildProgram([], () => {}), 'ordeal').filter(([, { options }]) =>
       options.some(({ long }) => long === '--json'),
     );
@@ -230,19 +260,22 @@ describe('the tables of JSON', () => {
     expect(untried.map(([name]) => name)).toEqual(['ordeal maelstrom test']);
   });
 
-  it.each(Object.entries(SESSIONS))('match what is printed for %s', async (name, session) => {
+  it.each(Object.entries(SESSIONS))('matches what is printed for %s', async (name, session) => {
     const folder = folderFor(name);
     const files = { 'lists.js': LISTS, 'night.yaml': NIGHT, 'stale.csv': STALE_READ, 'lists.edn': TRANSACTION };
     for (const [file, text] of Object.entries(files)) writeFileSync(path.join(folder, file), text);
     cpSync(new URL(`../corpus/${ENTRY}`, import.meta.url), path.join(folder, 'corpus', ENTRY));
-    for (const [table, command] of session) {
+    for (const [definition, command] of session) {
       const { out, err } = await ordealInProcess(folder, ...command.split(' '), '--json');
       expect(out, `${command}: ${err}`).not.toBe('');
-      expectDescribed(table, out);
+      for (const line of out.trim().split('\n')) expectValid(definition, line);
     }
+    if (name === 'a night') expectValid('result-file', readFileSync(path.join(folder, 'merged/result.json'), 'utf8'));
   });
+});
 
-  it.skipIf(lacks('python3'))('match the requests that a client program gets', async () => {
+describe('the table of the client protocol', () => {
+  it.skipIf(lacks('python3'))('matches the requests that a client program gets', async () => {
     const folder = folderFor('requests');
     const system = readFileSync(path.join(folder, 'my-store.yaml'), 'utf8');
     writeFileSync(
@@ -250,6 +283,11 @@ describe('the tables of JSON', () => {
       system.replace('[python3, ./client.py]', '[sh, -c, "tee requests | python3 client.py"]'),
     );
     await ordealInProcess(folder, ...'run --system ./my-store.yaml --nodes 1 --faults none --time 100ms'.split(' '));
-    expectDescribed('request', readFileSync(path.join(folder, 'requests'), 'utf8'));
+    const fields = rows.filter(({ subject }) => subject === 'request');
+    for (const line of readFileSync(path.join(folder, 'requests'), 'utf8').trim().split('\n')) {
+      const request = JSON.parse(line);
+      const wanted = fields.filter(({ name, isOptional }) => !isOptional || name in request);
+      expect(sortUnique(Object.keys(request))).toEqual(sortUnique(wanted.map(({ name }) => name)));
+    }
   });
 });

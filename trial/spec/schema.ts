@@ -93,7 +93,7 @@ export const specSchema = z.strictObject({
    * slow.
    */
   timeMs: z.number().int().min(100).max(86_400_000).default(DEFAULT_TIME_MS),
-  /** How much longer they may run if failovers are slow. Default: none if `timeMs` is given. */
+  /** How much longer clients and faults may run if failovers are slow. Default: none if `timeMs` is given. */
   overtimeMs: z.number().int().min(0).max(3_600_000).optional(),
   /**
    * In the simulator, clients and faults stop once answers contradict each other, and clients slow down in an outage.
