@@ -70,3 +70,9 @@ export function isReadOnlyOperation(call: DeclaredCall): boolean {
   const microOps = microOpsOf(call);
   return microOps.length > 0 && microOps.every(isReadStep);
 }
+
+/** Whether a store could have answered this update without writing, as with a delete of a missing key. */
+export function mayHaveChangedNothing(call: DeclaredCall, result: Json): boolean {
+  const { role, removes = false } = operationTraitsOf(call);
+  return role === 'tries' ? result === false : role === 'takes' ? result === null : removes;
+}

@@ -10,7 +10,7 @@ import {
   replaceInArgument,
   touchesKey,
 } from '../../history/declarations/keys-and-values.ts';
-import { isReadOnlyOperation } from '../../history/declarations/questions.ts';
+import { isReadOnlyOperation, mayHaveChangedNothing } from '../../history/declarations/questions.ts';
 import type { Json } from '../../history/operation.ts';
 import { buildCallValue } from '../../library/recorded-arguments.ts';
 
@@ -63,4 +63,18 @@ it('a recorded watch keeps both arguments after its key', () => {
     { type: 'number', json: 7 },
   ] as const;
   expect(buildCallValue('watch', args, false)).toEqual(['z', 7]);
+});
+
+it.each([
+  ['delete', null, true],
+  ['remove', null, true],
+  ['dequeue', null, true],
+  ['acquire', false, true],
+  ['dequeue', 3, false],
+  ['acquire', true, false],
+  ['release', true, false],
+  ['write', null, false],
+  ['batch', null, false],
+])('a store that refuses writes could have answered %s with %j: %s', (f, result, expected) => {
+  expect(mayHaveChangedNothing(call(f, 'k', null), result)).toBe(expected);
 });

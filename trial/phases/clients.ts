@@ -8,7 +8,7 @@ import { toRecordedCompletion } from '../../checker/models/mismatch.ts';
 import type { UserModel } from '../../checker/models/user/user-model.ts';
 import { isUnconditionalUpdate } from '../../checker/refusals.ts';
 import { keysOf } from '../../history/declarations/keys-and-values.ts';
-import { isReadOnlyOperation } from '../../history/declarations/questions.ts';
+import { isReadOnlyOperation, mayHaveChangedNothing } from '../../history/declarations/questions.ts';
 import { continueWatch, isWatch, isWatchAnswer } from '../../history/declarations/watches.ts';
 import { endTimeOf, type Invocation, type MutableOperation, type Operation } from '../../history/operation.ts';
 import type { Recorder } from '../../history/store/recorder.ts';
@@ -76,7 +76,7 @@ export class Clients {
   readonly counts = { ok: 0, fail: 0, info: 0 };
   /** The keys with an acknowledged change. Null stands for an object without keys. */
   readonly changedKeys = new Set<string | null>();
-  /** For each node, when the latest change that it acknowledged was invoked. */
+  /** For each node, when the latest change that it had to store, and acknowledged, was invoked. */
   readonly changedAt = new Map<NodeId, number>();
   /** For each client method, how many calls have failed since the last one that was answered. */
   readonly failuresInARow = new Map<string, number>();
@@ -212,7 +212,7 @@ export class Clients {
       if (outcome === 'ok' && !isReadOnlyOperation(invocation)) {
         for (const changed of keysOf(invocation)) this.changedKeys.add(changed);
         this.changeCount++;
-        this.changedAt.set(answer.node, invokedAt);
+        if (!mayHaveChangedNothing(invocation, result)) this.changedAt.set(answer.node, invokedAt);
       }
       done(answer);
       this.#notifyIfIdle();
