@@ -4,18 +4,20 @@
  *
  *   node bench/series/scenarios.ts --servers DIR [--only REGEX] [--budget 40s] [--cluster-budget 90s] [--results DIR]
  *
- * The bugs are the findings of the track record that have a hunt, and the stores are installed as for those. Rows with
- * the same store and settings share a hunt, which is named like "turso,journal=mvcc"; `--only` is matched against that.
+ * The bugs are the findings of the track record that have a spec, and the stores are installed as for those. Rows with
+ * the same store and options share a hunt, which is named like "turso,journal=mvcc"; `--only` is matched against that.
  * Each hunt is kept in `--results` (by default "scenarios" in `--servers`), and a kept hunt is not run again.
  *
- * A violation counts for a bug if it has the row's kind of anomaly and message. Two bugs of a store may look alike.
+ * A violation counts for a bug if it has the row's symptom. Two bugs of a store may look alike.
  */
 
+import { readFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { parseArgs } from 'node:util';
+import { ordealDirectory } from '../../runtime/compiled.ts';
 import { messageOf } from '../../runtime/user-code/user-results.ts';
-import { HUNT_ARGS, showsFinding } from './track-record/findings/reproduce.ts';
-import type { FindingHunt, PinnedStore } from './track-record/findings/row.ts';
+import { showsSymptom } from './track-record/findings/reproduce.ts';
+import { type FindingSymptom, type PinnedStore, specFileOf } from './track-record/findings/row.ts';
 import { FINDINGS } from './track-record/findings/rows.ts';
 import { type HuntOutput, loadSavedHunt, runHunt } from './track-record/hunts.ts';
 import { ensureStore } from './track-record/install.ts';
@@ -25,7 +27,7 @@ interface Target {
   readonly name: string;
   readonly store: PinnedStore;
   readonly set: readonly string[];
-  readonly bugs: { readonly name: string; readonly hunt: FindingHunt }[];
+  readonly bugs: { readonly name: string; readonly symptom: FindingSymptom }[];
 }
 
 interface ScenarioScore {
@@ -34,6 +36,9 @@ interface ScenarioScore {
   readonly foundFirst: string[];
   readonly foundLater: string[];
 }
+
+/** With one thread, the first violation does not depend on the number of cores. A store may read the date. */
+const HUNT_ARGS = 'hunt --system ./system.mjs --world simulator --date 2025-01-01 --threads 1 --no-shrink'.split(' ');
 
 const { values: flags } = parseArgs({
   options: {
@@ -50,12 +55,15 @@ const results = resolve(flags.results ?? join(servers, 'scenarios'));
 
 function listTargets(): Target[] {
   const targets = new Map<string, Target>();
-  for (const { name: bugName, store, hunt } of FINDINGS) {
-    if (hunt === undefined) continue;
-    const { set = [] } = hunt;
+  for (const row of FINDINGS) {
+    const { name: bugName, store, symptom } = row;
+    if (symptom === undefined) continue;
+    const file = join(ordealDirectory(), 'bench/stores', store.folder, specFileOf(row));
+    const { options = {} } = JSON.parse(readFileSync(file, 'utf8'));
+    const set = Object.entries(options).map((option) => option.join('='));
     const name = [store.folder, ...set].join();
     const target = targets.get(name) ?? { name, store, set, bugs: [] };
-    target.bugs.push({ name: bugName, hunt });
+    target.bugs.push({ name: bugName, symptom });
     targets.set(name, target);
   }
   return [...targets.values()];
@@ -81,8 +89,11 @@ function scoreScenarios(hunts: readonly (readonly [Target, HuntOutput])[]) {
       scoreOf(scenario).seeds += seeds;
       scoreOf(scenario).ms += ms;
     }
-    for (const { name, hunt } of bugs) {
-      const matches = finds.filter((find) => showsFinding(hunt, find)).toSorted((a, b) => a.seed - b.seed);
+    for (const { name, symptom } of bugs) {
+      const matches = finds
+        .filter(({ shape, summary, sentence }) => showsSymptom(symptom, shape, `${summary} ${sentence}`))
+        .filter(({ sentence }) => symptom.cause?.test(sentence ?? '') ?? true)
+        .toSorted((a, b) => a.seed - b.seed);
       const [first, ...later] = new Set(matches.map(({ scenario }) => scenario ?? '(planning)'));
       if (first === undefined) missed.push(name);
       else scoreOf(first).foundFirst.push(name);

@@ -39,7 +39,6 @@ const huntSchema = z.object({
   seconds: z.number(),
 });
 export type HuntOutput = z.output<typeof huntSchema>;
-export type HuntFind = HuntOutput['finds'][number];
 
 const outputPath = (folder: string): string => join(folder, 'hunt.json');
 const resultsPath = (folder: string): string => join(folder, 'store');
@@ -97,7 +96,7 @@ export function runHunt(args: readonly string[], installation: Installation, fol
   return hunt;
 }
 
-/** Writes a script that runs any command of Ordeal on a hunt's trials, with its store installed. Returns its path. */
+/** Writes a script that runs any command of Ordeal with a store installed, and its results in the folder. Returns its path. */
 export function writeOrdealScript({ cwd, env }: Installation, folder: string): string {
   const quote = (...words: string[]): string => words.map((word) => quoteForPosixShell(word)).join(' ');
   const variables = Object.entries(env).flatMap(([name, value]) => (value === undefined ? [] : `${name}=${value}`));

@@ -13,7 +13,7 @@
  * needs micromamba. Each hunt starts at a random seed, and is kept in `--results` (by default "results" in
  * `--servers`). A kept hunt is not run again, so name a new folder after a change to Ordeal.
  *
- * Findings need Debian 12 on x86-64, and install their stores into `--servers`. Each hunts with its scenario (not with
+ * Findings need Debian 12 on x86-64, and install their stores into `--servers`. Each replays its stored spec (not with
  * `--rounds 0`), and then runs a program that shows the bug without Ordeal. The exit code is 1 if one did not
  * reproduce.
  */
@@ -50,7 +50,7 @@ const command = new Command('node bench/series/track-record/main.ts')
   .requiredOption('--servers <dir>', 'where to install the stores')
   .option('--results <dir>', 'where to keep the hunts (default: "results" in --servers)')
   .option('--only <regex>', 'rows to run: a name, "finding" for all findings, or "flawed|fixed"', parsePattern)
-  .option('--rounds <n>', 'hunts of each flawed server; a finding gets at most one', parseCount, 5)
+  .option('--rounds <n>', 'hunts of each flawed server; 0 also skips the findings’ replays', parseCount, 5)
   .option('--fixed-rounds <n>', 'hunts of each remedy', parseCount, 1)
   .addHelpText('after', `\nRows: ${ROW_NAMES}`)
   .showHelpAfterError('(--help lists the options)')
@@ -86,11 +86,11 @@ const lines = selectedRows.map((row) =>
 if (lines.length > 0) console.log([...TABLE_HEAD, ...lines].join('\n'));
 
 const reproductions = selectedFindings.map((row) =>
-  reproduceFinding(row, { servers, folder: join(results, row.name), skipsHunt: rounds.flawed === 0 }),
+  reproduceFinding(row, { servers, folder: join(results, row.name), skipsReplay: rounds.flawed === 0 }),
 );
 if (reproductions.length > 0) console.log(`\n${formatFindingsTable(reproductions)}`);
-for (const { row, hunt, byHand } of reproductions.filter((reproduction) => !isReproduced(reproduction))) {
-  const hasFailed = hunt.outcome === 'failed' || byHand.outcome === 'failed';
+for (const { row, replay, byHand } of reproductions.filter((reproduction) => !isReproduced(reproduction))) {
+  const hasFailed = replay.outcome === 'failed' || byHand.outcome === 'failed';
   console.error(hasFailed ? `${row.name} did not reproduce` : `${row.name} was ${byHand.text}`);
   process.exitCode = 1;
 }

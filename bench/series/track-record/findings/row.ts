@@ -22,18 +22,13 @@ export interface PinnedStore {
 /** The first python3 on PATH may be another version, with which a seed runs differently. */
 export const DEBIAN_PYTHON = { 'usr/bin/python3': '/usr/bin/python3' };
 
-export interface FindingHunt {
-  /** The value of `--scenario`. */
-  readonly scenario: string;
-  /** The first seed, if a hunt from seed 1 takes minutes longer. */
-  readonly seed?: number;
-  readonly workload?: string;
-  readonly faults?: string;
-  /** The values of `--set`. */
-  readonly set?: readonly string[];
+/** How the bug shows. Two bugs of a store may look alike. */
+export interface FindingSymptom {
   readonly anomalies: readonly AnomalyKindName[];
-  /** What the verdict must say, to tell this bug from the store's others: the error of a crash, or a needed fault. */
+  /** What the verdict must say, such as the error of a crash. */
   readonly message?: RegExp;
+  /** What a hunt must say about the faults that the failure needs. A single trial does not find that out. */
+  readonly cause?: RegExp;
 }
 
 /** A program in the store's folder that shows the bug without Ordeal. */
@@ -48,9 +43,11 @@ export interface FindingRow {
   readonly name: string;
   readonly store: PinnedStore;
   readonly finding: string;
-  /** Missing if no hunt has found the bug, or none finds it soon enough in this version. */
-  readonly hunt?: FindingHunt;
+  /** Only for a row with a spec, which is specs/NAME.json in the store's folder. */
+  readonly symptom?: FindingSymptom;
   readonly byHand: ByHandProgram;
 }
 
 export const EXT4_IMAGE = ['root', 'loop devices', 'mkfs.ext4'] as const;
+
+export const specFileOf = ({ name }: FindingRow): string => `specs/${name}.json`;

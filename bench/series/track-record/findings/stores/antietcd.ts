@@ -8,7 +8,7 @@ export const ANTIETCD_FINDINGS: readonly FindingRow[] = [
     name: 'antietcd-lost-write',
     store,
     finding: 'a power cut loses an acknowledged write',
-    hunt: { scenario: 'crashes', anomalies: LOST_WRITE_ANOMALIES, message: /power cut/ },
+    symptom: { anomalies: LOST_WRITE_ANOMALIES, cause: /power cut/ },
     byHand: {
       command: ['node', 'by-hand.mjs', 'power-cut'],
       needs: EXT4_IMAGE,
@@ -32,7 +32,7 @@ export const ANTIETCD_FINDINGS: readonly FindingRow[] = [
     name: 'antietcd-stale-read',
     store,
     finding: 'a deposed leader serves stale reads',
-    hunt: { scenario: 'rounds', anomalies: ['stale-read', 'nil-after-write'], message: /Stale read/ },
+    symptom: { anomalies: ['stale-read', 'nil-after-write'] },
     byHand: { command: ['node', 'by-hand.mjs', 'stale-read'], pattern: /acknowledges x = new\nn\d reads x = old/ },
   },
   {
@@ -45,7 +45,7 @@ export const ANTIETCD_FINDINGS: readonly FindingRow[] = [
     name: 'antietcd-dirty-range',
     store,
     finding: 'a range read returns a write that is then discarded',
-    hunt: { scenario: 'race', workload: 'set', seed: 2, anomalies: ['seen-then-gone'] },
+    symptom: { anomalies: ['seen-then-gone'] },
     byHand: {
       command: ['node', 'by-hand.mjs', 'dirty-range'],
       pattern: /finds d\/x = new\n[\s\S]*reads d\/ and finds nothing/,
@@ -64,7 +64,7 @@ export const ANTIETCD_FINDINGS: readonly FindingRow[] = [
     name: 'antietcd-dirty-watch',
     store,
     finding: 'a watcher gets a write that is then discarded',
-    hunt: { scenario: 'crashes', seed: 10, anomalies: ['revision-conflict'] },
+    symptom: { anomalies: ['revision-conflict'] },
     byHand: { command: ['node', 'by-hand.mjs', 'dirty-watch'], pattern: /gets PUT x new\n[\s\S]*reads x = old/ },
   },
   {

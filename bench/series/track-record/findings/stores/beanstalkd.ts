@@ -21,7 +21,7 @@ export const BEANSTALKD_FINDINGS: readonly FindingRow[] = [
     name: 'beanstalkd-zeros',
     store,
     finding: "a kill replaces a job's body with zeros",
-    hunt: { scenario: 'crashes', anomalies: ['never-added'] },
+    symptom: { anomalies: ['never-added'] },
     byHand: {
       command: ['python3', '-B', 'by-hand.py'],
       needs: ['strace'],
@@ -32,7 +32,7 @@ export const BEANSTALKD_FINDINGS: readonly FindingRow[] = [
     name: 'beanstalkd-unlink',
     store,
     finding: 'a kill during compaction loses a job',
-    hunt: { scenario: 'crashes', faults: 'kill', set: ['zeroed=skip', 'size=4096'], anomalies: ['lost-element'] },
+    symptom: { anomalies: ['lost-element'] },
     byHand: {
       command: ['python3', '-B', 'by-hand.py'],
       needs: ['strace'],

@@ -28,7 +28,7 @@ export const COWSQL_FINDINGS: readonly FindingRow[] = [
     name: 'cowsql-failed-write',
     store,
     finding: 'a node crashes when it retries a failed write',
-    hunt: { scenario: 'rounds', faults: 'disk', anomalies: ['crash'], message: /Segmentation fault/ },
+    symptom: { anomalies: ['crash'], message: /Segmentation fault/ },
     byHand: {
       command: ['env', 'DEMO=cowsql-demo', 'node', '../dqlite/by-hand.mjs', 'failed-write'],
       pattern: /fails to write it\nn3 has ended with SIGSEGV/,

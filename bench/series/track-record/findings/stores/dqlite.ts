@@ -21,7 +21,7 @@ export const DQLITE_FINDINGS: readonly FindingRow[] = [
     name: 'dqlite-lost-commit',
     store,
     finding: 'after a kill during the install of a snapshot, the next kill loses commits',
-    hunt: { scenario: 'aged', seed: 22, anomalies: LOST_WRITE_ANOMALIES },
+    symptom: { anomalies: LOST_WRITE_ANOMALIES },
     byHand: {
       command: ['node', 'by-hand.mjs', 'lost-commit'],
       needs: ['strace'],
@@ -42,7 +42,7 @@ export const DQLITE_FINDINGS: readonly FindingRow[] = [
     name: 'dqlite-truncation',
     store,
     finding: 'a node does not start after a kill while it truncates its log',
-    hunt: { scenario: 'aged', anomalies: ['crash'], message: /unexpected closed segment/ },
+    symptom: { anomalies: ['crash'], message: /unexpected closed segment/ },
     byHand: {
       command: ['node', 'by-hand.mjs', 'truncation'],
       needs: ['strace'],

@@ -7,12 +7,7 @@ export const DUCKDB_FINDINGS: readonly FindingRow[] = [
     name: 'duckdb',
     store,
     finding: 'does not open after a power cut that follows two checkpoints',
-    hunt: {
-      scenario: 'crashes',
-      set: ['calls=serial', 'checkpoints=frequent', 'threads=one'],
-      anomalies: ['crash'],
-      message: /WAL checkpoint iteration does not match/,
-    },
+    symptom: { anomalies: ['crash'], message: /WAL checkpoint iteration does not match/ },
     byHand: {
       command: ['node', 'by-hand.mjs'],
       needs: EXT4_IMAGE,

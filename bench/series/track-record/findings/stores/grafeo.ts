@@ -7,7 +7,7 @@ export const GRAFEO_FINDINGS: readonly FindingRow[] = [
     name: 'grafeo',
     store,
     finding: 'serializable transactions allow write skew',
-    hunt: { scenario: 'crashes', set: ['isolation=serializable'], anomalies: ['write-skew'] },
+    symptom: { anomalies: ['write-skew'] },
     byHand: { command: ['node', 'by-hand.mjs'], pattern: /takes Bob off, and commits\n0 left on call/ },
   },
 ];

@@ -12,12 +12,7 @@ export const LADYBUG_FINDINGS: readonly FindingRow[] = [
     name: 'ladybug',
     store,
     finding: 'wrong values after a power cut during a checkpoint',
-    hunt: {
-      scenario: 'crashes',
-      seed: 12,
-      set: ['calls=serial', 'checkpoints=frequent'],
-      anomalies: ['unreadable', 'never-written', ...LOST_WRITE_ANOMALIES],
-    },
+    symptom: { anomalies: ['unreadable', 'never-written', ...LOST_WRITE_ANOMALIES] },
     byHand: {
       command: ['node', 'by-hand.mjs'],
       needs: [...EXT4_IMAGE, 'strace'],

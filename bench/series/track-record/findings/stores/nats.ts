@@ -13,13 +13,7 @@ export const NATS_FINDINGS: readonly FindingRow[] = [
     name: 'nats-refused-write',
     store,
     finding: 'a refused conditional write takes effect',
-    hunt: {
-      scenario: 'rounds',
-      workload: 'register',
-      faults: 'partition,pause,disk,slow',
-      anomalies: ['failed-write-read'],
-      message: /wrong last sequence/,
-    },
+    symptom: { anomalies: ['failed-write-read'], message: /wrong last sequence/ },
     byHand: {
       command: ['node', 'by-hand.mjs', 'refused-write'],
       needs: ['strace'],
@@ -30,7 +24,7 @@ export const NATS_FINDINGS: readonly FindingRow[] = [
     name: 'nats-wildcard',
     store,
     finding: 'a condition with a wildcard ignores pending messages',
-    hunt: { scenario: 'race', faults: 'none', set: ['registers=events'], anomalies: ['no-order'] },
+    symptom: { anomalies: ['no-order'] },
     byHand: {
       command: ['node', 'by-hand.mjs', 'wildcard'],
       pattern: /replicas: 3, second condition on ORDER\.\*\n +[1-9]\d* of 20 orders were created twice/,
@@ -40,7 +34,7 @@ export const NATS_FINDINGS: readonly FindingRow[] = [
     name: 'nats-slow-repair',
     store,
     finding: 'a former leader drops its uncommitted entries so slowly that a majority stalls',
-    hunt: { scenario: 'rounds', anomalies: ['no-failover'] },
+    symptom: { anomalies: ['no-failover'] },
     byHand: {
       command: ['node', 'by-hand.mjs', 'slow-repair'],
       pattern: /no publish succeeds for (?:[2-9]\d|1\d\d) s/,
@@ -50,7 +44,7 @@ export const NATS_FINDINGS: readonly FindingRow[] = [
     name: 'nats-partial-catch-up',
     store,
     finding: 'a follower that lacks old messages counts for the quorum, but cannot lead',
-    hunt: { scenario: 'aged', anomalies: ['no-failover'] },
+    symptom: { anomalies: ['no-failover'] },
     byHand: {
       command: ['node', 'by-hand.mjs', 'partial-catch-up'],
       pattern: /run, and no publish succeeds for 6\d s\n.* is back, and no publish succeeds for [12]?\d s/,

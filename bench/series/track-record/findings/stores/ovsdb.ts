@@ -27,7 +27,7 @@ export const OVSDB_FINDINGS: readonly FindingRow[] = [
     name: 'ovsdb-stale-read',
     store,
     finding: 'a deposed leader serves stale reads',
-    hunt: { scenario: 'rounds', seed: 5, anomalies: ['stale-read'] },
+    symptom: { anomalies: ['stale-read'] },
     byHand: {
       command: ['node', 'by-hand.mjs', 'stale-read'],
       pattern: /acknowledges x = (new\d)\nn\d reads x = (?!\1)\w+, and claims to lead before and after/,
@@ -37,7 +37,7 @@ export const OVSDB_FINDINGS: readonly FindingRow[] = [
     name: 'ovsdb-failed-write',
     store,
     finding: 'a follower confirms an entry that it failed to write, and then cannot start',
-    hunt: { scenario: 'rounds', faults: 'disk', anomalies: ['crash'], message: /failed to open database/ },
+    symptom: { anomalies: ['crash'], message: /failed to open database/ },
     byHand: {
       command: ['node', 'by-hand.mjs', 'failed-write'],
       pattern: /acknowledges x = new\nfiles that hold x = new: 1 of 3\nn\d does not start: error reading record/,

@@ -12,7 +12,7 @@ export const PERSIST_QUEUE_FINDINGS: readonly FindingRow[] = [
     name: 'persist-queue',
     store,
     finding: 'a `put` acknowledges the item that is being processed',
-    hunt: { scenario: 'crashes', anomalies: ['job-never-done'] },
+    symptom: { anomalies: ['job-never-done'] },
     byHand: { command: ['python3', '-B', 'by-hand.py'], pattern: /put a, get, put b, kill: \['b'\]/ },
   },
 ];

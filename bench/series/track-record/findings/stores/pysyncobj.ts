@@ -19,28 +19,21 @@ export const PYSYNCOBJ_FINDINGS: readonly FindingRow[] = [
     name: 'pysyncobj-term',
     store,
     finding: 'a restart forgets the term, and committed writes are lost',
-    hunt: { scenario: 'rounds', anomalies: LOST_WRITE_ANOMALIES },
+    symptom: { anomalies: LOST_WRITE_ANOMALIES },
     byHand: runScript('forgotten-term', /x = new in term \d+: SUCCESS\n.*\nn\d reads x = old/),
   },
   {
     name: 'pysyncobj-large-value',
     store,
     finding: 'a value of 3 KB leaves a hole in the journal, and the cluster stalls after a restart',
-    hunt: { scenario: 'many-keys', seed: 2, anomalies: ['no-progress'] },
+    symptom: { anomalies: ['no-progress'] },
     byHand: runScript('large-value', /(the journal of n\d lacks the entries \[\d+\]\n){3}.*\nset y = 1: (?!SUCCESS)/),
   },
   {
     name: 'pysyncobj-leader-changed',
     store,
     finding: 'a command that fails with LEADER_CHANGED is committed',
-    hunt: {
-      scenario: 'rounds',
-      // Without kills, the forgotten term cannot come first.
-      faults: 'partition,slow,pause',
-      set: ['leaderChanged=not-done'],
-      anomalies: ['failed-write-read', 'failed-add-seen'],
-      message: /LEADER_CHANGED/,
-    },
+    symptom: { anomalies: ['failed-write-read', 'failed-add-seen'], message: /LEADER_CHANGED/ },
     byHand: runScript('leader-changed', /: LEADER_CHANGED\nn\d reads x = new/),
   },
   {

@@ -7,20 +7,14 @@ const store: PinnedStore = {
   installScript: { package: '@stoolap/node', needs: ['python3', 'make', 'g++'] },
 };
 
-/** With concurrent calls, the bugs of isolation come first. */
-const SERIAL_CALLS = ['calls=serial', 'checkpoints=frequent'];
-
 export const STOOLAP_FINDINGS: readonly FindingRow[] = [
   {
     name: 'stoolap-kill',
     store,
     finding: 'a kill during a checkpoint loses committed rows',
-    hunt: {
-      scenario: 'timers',
-      seed: 5,
-      set: SERIAL_CALLS,
+    symptom: {
       anomalies: LOST_WRITE_ANOMALIES,
-      message: /needs a kill at .*manifest|killed just before it wrote to \S*manifest/,
+      cause: /needs a kill at .*manifest|killed just before it wrote to \S*manifest/,
     },
     byHand: {
       command: ['node', 'by-hand.mjs'],
@@ -32,7 +26,7 @@ export const STOOLAP_FINDINGS: readonly FindingRow[] = [
     name: 'stoolap-torn-log',
     store,
     finding: 'after a torn write, the next crash loses later commits',
-    hunt: { scenario: 'crashes', seed: 36, set: SERIAL_CALLS, anomalies: ['stale-read'] },
+    symptom: { anomalies: ['stale-read'] },
     byHand: {
       command: ['node', 'by-hand-torn-log.mjs'],
       pattern: /before the kill: \[1, 3, 4, 5, 6, 7\]\n(.*\n)* +after the restart: \[1\]/,
@@ -42,21 +36,14 @@ export const STOOLAP_FINDINGS: readonly FindingRow[] = [
     name: 'stoolap-lost-update',
     store,
     finding: 'a checkpoint takes an update back, without any fault',
-    hunt: { scenario: 'many-keys', seed: 2, faults: 'none', set: SERIAL_CALLS, anomalies: ['stale-read'] },
+    symptom: { anomalies: ['stale-read'] },
     byHand: { command: ['node', 'by-hand-lost-update.mjs'], pattern: /acknowledged (\d+), read (?!\1\n)\d+\n/ },
   },
   {
     name: 'stoolap-failed-update',
     store,
     finding: 'a failed update hides its row',
-    hunt: {
-      scenario: 'lengths',
-      seed: 17,
-      faults: 'disk',
-      set: SERIAL_CALLS,
-      anomalies: LOST_WRITE_ANOMALIES,
-      message: /disk/,
-    },
+    symptom: { anomalies: LOST_WRITE_ANOMALIES, cause: /disk/ },
     byHand: {
       command: ['node', 'by-hand-failed-update.mjs'],
       needs: ['strace'],
@@ -67,40 +54,28 @@ export const STOOLAP_FINDINGS: readonly FindingRow[] = [
     name: 'stoolap-insert',
     store,
     finding: 'two transactions insert the same primary key, and both commit',
-    hunt: { scenario: 'large-values', seed: 5, anomalies: ['lost-element'], message: /append of 1 to/ },
+    symptom: { anomalies: ['lost-element'], message: /append of 1 to/ },
     byHand: { command: ['node', 'by-hand-insert.mjs'], pattern: /SNAPSHOT, .*both succeeded in [1-9]/ },
   },
   {
     name: 'stoolap-snapshot',
     store,
     finding: 'a snapshot changes if it begins during a commit',
-    hunt: {
-      scenario: 'mixed',
-      seed: 2,
-      workload: 'rw-register',
-      faults: 'pause,late-request',
-      set: ['isolation=snapshot'],
-      anomalies: ['internal-inconsistency'],
-    },
+    symptom: { anomalies: ['internal-inconsistency'] },
     byHand: { command: ['node', 'by-hand-snapshot.mjs'], pattern: /during the update: the reads differ in [1-9]/ },
   },
   {
     name: 'stoolap-missing-row',
     store,
     finding: 'every tenth update hides its row from other transactions',
-    hunt: { scenario: 'many-keys', set: ['isolation=snapshot'], anomalies: ['nil-after-write'], message: /read of/ },
+    symptom: { anomalies: ['nil-after-write'], message: /read of/ },
     byHand: { command: ['node', 'by-hand-missing-row.mjs'], pattern: /SNAPSHOT: .*\[10, 20, 30\]/ },
   },
   {
     name: 'stoolap-sealed-row',
     store,
     finding: 'after a checkpoint, a row vanishes while its update commits',
-    hunt: {
-      scenario: 'clean-stops',
-      set: ['isolation=snapshot'],
-      anomalies: ['nil-after-write'],
-      message: /scan of/,
-    },
+    symptom: { anomalies: ['nil-after-write'], message: /scan of/ },
     byHand: {
       command: ['node', 'by-hand-sealed-row.mjs'],
       pattern: /without a checkpoint: 0 .*\nafter a checkpoint: [1-9]/,

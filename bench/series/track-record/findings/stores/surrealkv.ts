@@ -8,7 +8,7 @@ export const SURREALKV_FINDINGS: readonly FindingRow[] = [
     name: 'surrealkv',
     store,
     finding: 'commits go to a deleted file after a repair of the log',
-    hunt: { scenario: 'crashes', set: ['calls=serial'], anomalies: LOST_WRITE_ANOMALIES, message: /a deleted file/ },
+    symptom: { anomalies: LOST_WRITE_ANOMALIES, cause: /a deleted file/ },
     byHand: {
       command: ['node', 'by-hand.mjs'],
       pattern: /CREATE kv:after: .*"kv:⟨after⟩".*\n +SELECT \* FROM kv: \[\[\{"id":"kv:⟨before⟩"\}\]\]/,
@@ -18,7 +18,7 @@ export const SURREALKV_FINDINGS: readonly FindingRow[] = [
     name: 'surrealkv-lost-update',
     store,
     finding: 'two commits at the same time lose an update',
-    hunt: { scenario: 'crashes', workload: 'rw-register', anomalies: ['lost-update'] },
+    symptom: { anomalies: ['lost-update'] },
     byHand: { command: ['node', 'by-hand-lost-update.mjs'], pattern: /same time: (\d+), counter: (?!\1\n)\d+\n/ },
   },
 ];

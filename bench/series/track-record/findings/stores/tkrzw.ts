@@ -19,7 +19,7 @@ export const TKRZW_FINDINGS: readonly FindingRow[] = [
     name: 'tkrzw',
     store,
     finding: 'a power cut hides a committed record',
-    hunt: { scenario: 'crashes', faults: 'power', anomalies: LOST_WRITE_ANOMALIES },
+    symptom: { anomalies: LOST_WRITE_ANOMALIES },
     byHand: {
       command: ['python3', '-B', 'by-hand.py'],
       pattern: /header written: False, bucket written: True: .*too short record data/,

@@ -7,13 +7,7 @@ export const TURSO_FINDINGS: readonly FindingRow[] = [
     name: 'turso',
     store,
     finding: 'in MVCC mode, does not open after a kill during a checkpoint',
-    hunt: {
-      scenario: 'crashes',
-      seed: 5,
-      set: ['journal=mvcc'],
-      anomalies: ['crash'],
-      message: /logical log header is missing/,
-    },
+    symptom: { anomalies: ['crash'], message: /logical log header is missing/ },
     byHand: {
       command: ['node', 'by-hand.mjs'],
       needs: ['strace'],

@@ -13,7 +13,7 @@ export const ZMQ_RAFT_FINDINGS: readonly FindingRow[] = [
     name: 'zmq-raft',
     store,
     finding: 'the log does not open after a power cut during an append',
-    hunt: { scenario: 'crashes', anomalies: ['crash'], message: /bytesRead <> expected/ },
+    symptom: { anomalies: ['crash'], message: /bytesRead <> expected/ },
     byHand: {
       command: ['node14', 'by-hand.cjs'],
       pattern: /^(writev? at \d+\n){2,}fdatasync\nthe log does not open: .*bytesRead <> expected/,

@@ -24,12 +24,7 @@ export const ZOOKEEPER_FINDINGS: readonly FindingRow[] = [
     name: 'zookeeper-gap',
     store,
     finding: 'a kill and a later power cut leave a gap in the log',
-    hunt: {
-      scenario: 'long-log',
-      seed: 14,
-      anomalies: ['crash'],
-      message: /Committed proposal cached out of order|CRC check failed/,
-    },
+    symptom: { anomalies: ['crash'], message: /Committed proposal cached out of order|CRC check failed/ },
     byHand: {
       command: ['node', 'by-hand.mjs', 'power-gap'],
       needs: [...EXT4_IMAGE, 'strace'],
@@ -40,7 +35,7 @@ export const ZOOKEEPER_FINDINGS: readonly FindingRow[] = [
     name: 'zookeeper-epoch',
     store,
     finding: 'a server does not start after a crash while it catches up',
-    hunt: { scenario: 'aged', anomalies: ['crash'], message: /is older than the last zxid/ },
+    symptom: { anomalies: ['crash'], message: /is older than the last zxid/ },
     byHand: {
       command: ['node', 'by-hand.mjs', 'epoch'],
       needs: ['strace'],

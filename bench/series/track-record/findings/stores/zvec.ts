@@ -8,7 +8,7 @@ export const ZVEC_FINDINGS: readonly FindingRow[] = [
     name: 'zvec-sync',
     store,
     finding: 'a power cut loses acknowledged writes',
-    hunt: { scenario: 'crashes', anomalies: LOST_WRITE_ANOMALIES, message: /power cut/ },
+    symptom: { anomalies: LOST_WRITE_ANOMALIES, cause: /power cut/ },
     byHand: {
       command: ['node', 'by-hand.mjs'],
       needs: ['strace'],
@@ -19,7 +19,7 @@ export const ZVEC_FINDINGS: readonly FindingRow[] = [
     name: 'zvec-tail',
     store,
     finding: 'after a kill within a record, the next crash loses all later writes',
-    hunt: { scenario: 'crashes', faults: 'kill', anomalies: LOST_WRITE_ANOMALIES, message: /before the kill/ },
+    symptom: { anomalies: LOST_WRITE_ANOMALIES, cause: /before the kill/ },
     byHand: {
       command: ['node', 'by-hand.mjs'],
       needs: ['strace'],
@@ -40,12 +40,7 @@ export const ZVEC_FINDINGS: readonly FindingRow[] = [
     name: 'zvec-replay',
     store,
     finding: 'a kill during a flush deletes the documents that it flushes',
-    hunt: {
-      scenario: 'crashes',
-      faults: 'kill,compact',
-      anomalies: LOST_WRITE_ANOMALIES,
-      message: /needs a kill .* compaction/,
-    },
+    symptom: { anomalies: LOST_WRITE_ANOMALIES, cause: /needs a kill .* compaction/ },
     byHand: {
       command: ['node', 'by-hand-flush.mjs', 'kill'],
       needs: ['strace'],
@@ -56,7 +51,7 @@ export const ZVEC_FINDINGS: readonly FindingRow[] = [
     name: 'zvec-manifest',
     store,
     finding: 'does not open after a crash that leaves an empty manifest',
-    hunt: { scenario: 'crashes', anomalies: ['crash'], message: /recovery delete store failed/ },
+    symptom: { anomalies: ['crash'], message: /recovery delete store failed/ },
     byHand: {
       command: ['node', 'by-hand-flush.mjs', 'power-cut'],
       needs: EXT4_IMAGE,
