@@ -5,6 +5,7 @@
 
 import type { PreflightMismatch } from '../../checker/verdict.ts';
 import { isReadOnlyOperation } from '../../history/declarations/questions.ts';
+import { feedItemsOf, isFeedEvent } from '../../history/declarations/watches.ts';
 import type { Invocation } from '../../history/operation.ts';
 import { MS } from '../../history/time-units.ts';
 import { operationKindOf } from '../../workload/operation-kinds.ts';
@@ -89,7 +90,10 @@ export function* countServingNodes(
   return counts;
 }
 
-/** A watch counts only once it delivers an event. An empty answer proves nothing: the stream may yet be refused. */
+/**
+ * A watch counts once it delivers an event, even a wrong one, which the checker then judges. An empty answer proves
+ * nothing: the stream may yet be refused.
+ */
 function* surveyWatches(trial: TrialContext, nodes: readonly string[], survey: ProbeSurvey): Coroutine {
   const { workload, clients } = trial;
   const [watch] = workload.finalOperations([workload.allocateKey()]) as [Invocation];
@@ -97,8 +101,12 @@ function* surveyWatches(trial: TrialContext, nodes: readonly string[], survey: P
   const write = yield* writeThroughAnyNode(trial, clients.all[0] as TrialClient, clients.nodes, watch.key as string);
   yield* clients.visitNodes(nodes, function* (client) {
     const { home } = client;
-    const { end, last } = yield* followWatch(trial, client, watch, write.invocation);
-    const isSilent = end !== 'arrived' && last.answer.outcome === 'ok';
+    let hasEvent = false;
+    const { last } = yield* followWatch(trial, client, watch, write.invocation, ({ answer }) => {
+      hasEvent ||= answer.outcome === 'ok' && feedItemsOf(answer.result).some(isFeedEvent);
+      return false;
+    });
+    const isSilent = !hasEvent && last.answer.outcome === 'ok';
     results.set(home, isSilent ? { ...last, answer: { ...last.answer, ...NO_EVENT } } : last);
   });
 }

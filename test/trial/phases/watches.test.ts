@@ -53,6 +53,7 @@ function defineFeed(habit: string, leaderOnly: boolean) {
           );
         if (habit !== 'keeps-buffer') stream.sent = Math.max(stream.sent, log.length);
         stream.after = events.at(-1)?.[0] ?? after;
+        if (habit === 'n3-invents' && id === 'n3') return events.map(([revision, key]) => [revision, key, -7]);
         if (habit === 'objects') return events.map(([revision, key, value]) => ({ revision, key, value }));
         return habit === 'texts' ? events.map(([revision, key, value]) => [revision, key, String(value)]) : events;
       };
@@ -99,7 +100,7 @@ it('a node that served watches in the preflight must serve the final ones', asyn
   expect(anomalies).toMatchObject([{ shape: 'unreadable', facts: { nodes: ['n2'] } }]);
 });
 
-it.each(['starts-early', 'keeps-buffer', 'with-end', 'any-key', 'other-revision'])(
+it.each(['starts-early', 'keeps-buffer', 'with-end', 'any-key', 'other-revision', 'n3-invents'])(
   'a wrong answer in the documented form is a violation: %s',
   async (habit) => expect((await runFeed(habit)).outcome).toBe('violation'),
 );
