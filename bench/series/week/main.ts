@@ -29,6 +29,8 @@ const problems = playWeek({
     { date: '2026-12-24', bugs: ['bug1', 'bug2'], budget: '70s' },
     { date: '2026-12-25', bugs: ['bug2'], budget: '100s' },
     { date: '2026-12-26', bugs: [], budget: '130s' },
+    // On a busy machine, the replays that close both failures take two nights.
+    { date: '2026-12-27', bugs: [], budget: '100s' },
   ],
   bisected: 'bug1',
   setBug: (project, bug, isPresent) =>

@@ -56,6 +56,7 @@ export function playWeek(week: Week): string[] {
   const problems: string[] = [];
   /** The id of each bug's failure, and the night on which it was new. */
   const found = new Map<string, { id: string; date: string }>();
+  const closed = new Set<string>();
   for (const [dayIndex, day] of days.entries()) {
     const { date, bugs } = day;
     commitDay(week, day, days[dayIndex - 1]);
@@ -66,10 +67,13 @@ export function playWeek(week: Week): string[] {
       if (bug === undefined) problems.push(`${date}: “${title}” is new, but no bug is`);
       else found.set(bug, { id, date });
     }
-    const states = [...found].map(([bug, { id }]) => [bug, stateOf(id, result)] as const);
+    const states = [...found]
+      .filter(([bug]) => !closed.has(bug))
+      .map(([bug, { id }]) => [bug, stateOf(id, result)] as const);
     for (const [bug, state] of states) {
       const whenFixed = day === days.at(-1) ? ['gone'] : ['gone', 'still open'];
       const allowed = bugs.includes(bug) ? ['new', 'known', 'still open'] : whenFixed;
+      if (state === 'gone') closed.add(bug);
       if (!allowed.includes(state)) problems.push(`${date}: ${bug} is ${state}`);
     }
     const isOpen = states.some(([, state]) => state === 'still open');

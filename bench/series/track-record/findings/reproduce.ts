@@ -70,9 +70,9 @@ function replaySpec(file: string, symptom: FindingSymptom, installation: Install
     const shown = JSON.parse(
       execFileSync(ordeal, ['show', trial, '--json'], { encoding: 'utf8', maxBuffer: Infinity }),
     );
-    const shape = shown.verdict.anomalies[0]?.shape ?? null;
+    const shape = shown.verdict.anomalies[0]?.shape ?? outcome;
     if (showsSymptom(symptom, shape, sentence)) return { outcome: 'reproduced', text: `in replay ${replay}` };
-    others.add(shape ?? outcome);
+    others.add(shape);
   }
   return { outcome: 'failed', text: `no: ${[...others].join(', ')}` };
 }

@@ -24,7 +24,8 @@ export const DEBIAN_PYTHON = { 'usr/bin/python3': '/usr/bin/python3' };
 
 /** How the bug shows. Two bugs of a store may look alike. */
 export interface FindingSymptom {
-  readonly anomalies: readonly AnomalyKindName[];
+  /** `broken`: it fails before any fault, where a client's mistake would look the same. */
+  readonly anomalies: readonly (AnomalyKindName | 'broken')[];
   /** What the verdict must say, such as the error of a crash. */
   readonly message?: RegExp;
   /** What a hunt must say about the faults that the failure needs. A single trial does not find that out. */

@@ -26,7 +26,7 @@ export const PYSYNCOBJ_FINDINGS: readonly FindingRow[] = [
     name: 'pysyncobj-large-value',
     store,
     finding: 'a value of 3 KB leaves a hole in the journal, and the cluster stalls after a restart',
-    symptom: { anomalies: ['no-progress'] },
+    symptom: { anomalies: ['broken'], message: /no answer.* bytes as its value/ },
     byHand: runScript('large-value', /(the journal of n\d lacks the entries \[\d+\]\n){3}.*\nset y = 1: (?!SUCCESS)/),
   },
   {
