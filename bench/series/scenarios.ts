@@ -4,14 +4,14 @@
  *
  *   node bench/series/scenarios.ts --servers DIR [--only REGEX] [--budget 40s] [--cluster-budget 90s] [--results DIR]
  *
- * The bugs are the findings of the track record that have a spec, and the stores are installed as for those. Rows with
+ * The bugs are the findings of the track record that have a symptom, and the stores are installed as for those. Rows with
  * the same store and options share a hunt, which is named like "turso,journal=mvcc"; `--only` is matched against that.
  * Each hunt is kept in `--results` (by default "scenarios" in `--servers`), and a kept hunt is not run again.
  *
  * A violation counts for a bug if it has the row's symptom. Two bugs of a store may look alike.
  */
 
-import { readFileSync } from 'node:fs';
+import { existsSync, readFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { parseArgs } from 'node:util';
 import { ordealDirectory } from '../../runtime/compiled.ts';
@@ -59,7 +59,7 @@ function listTargets(): Target[] {
     const { name: bugName, store, symptom } = row;
     if (symptom === undefined) continue;
     const file = join(ordealDirectory(), 'bench/stores', store.folder, specFileOf(row));
-    const { options = {} } = JSON.parse(readFileSync(file, 'utf8'));
+    const { options = {} } = existsSync(file) ? JSON.parse(readFileSync(file, 'utf8')) : {};
     const set = Object.entries(options).map((option) => option.join('='));
     const name = [store.folder, ...set].join();
     const target = targets.get(name) ?? { name, store, set, bugs: [] };

@@ -28,10 +28,10 @@ it('a finding counts only with its kind of anomaly, and a crash only with its me
   expect(showsSymptom(symptom, 'stale-read', 'bad header')).toBe(false);
 });
 
-it('a finding has a symptom exactly if it has a stored spec', () => {
+it('a finding with a stored spec says how it shows', () => {
   const hasSpec = (row: FindingRow): boolean =>
     existsSync(new URL(`../../bench/stores/${row.store.folder}/${specFileOf(row)}`, import.meta.url));
-  expect(FINDINGS.filter((row) => hasSpec(row) !== (row.symptom !== undefined)).map(({ name }) => name)).toEqual([]);
+  expect(FINDINGS.filter((row) => hasSpec(row) && row.symptom === undefined).map(({ name }) => name)).toEqual([]);
 });
 
 it('a finding reproduces only if an attempt showed it and none failed', () => {

@@ -43,8 +43,8 @@ export function reproduceFinding(row: FindingRow, { servers, folder, skipsReplay
   try {
     const installation = ensureStore(row.store, servers);
     mkdirSync(folder, { recursive: true });
-    const skipped: Attempt = { outcome: 'skipped', text: row.symptom ? 'not run' : '–' };
-    const { symptom } = row;
+    const symptom = existsSync(join(installation.cwd, specFileOf(row))) ? row.symptom : undefined;
+    const skipped: Attempt = { outcome: 'skipped', text: symptom ? 'not run' : 'it has no spec' };
     const replay = symptom && !skipsReplay ? replaySpec(specFileOf(row), symptom, installation, folder) : skipped;
     return { row, replay, byHand: runByHand(row.byHand, installation, folder) };
   } catch (error) {

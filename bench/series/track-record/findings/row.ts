@@ -44,11 +44,12 @@ export interface FindingRow {
   readonly name: string;
   readonly store: PinnedStore;
   readonly finding: string;
-  /** Only for a row with a spec, which is specs/NAME.json in the store's folder. */
+  /** Missing if no hunt finds the bug by itself. A row that has a spec needs it. */
   readonly symptom?: FindingSymptom;
   readonly byHand: ByHandProgram;
 }
 
 export const EXT4_IMAGE = ['root', 'loop devices', 'mkfs.ext4'] as const;
 
+/** In the store's folder. Not every row has this file. */
 export const specFileOf = ({ name }: FindingRow): string => `specs/${name}.json`;
