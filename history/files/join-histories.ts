@@ -9,6 +9,7 @@
 
 import { OperationColumns } from '../columns.ts';
 import { hasKeys } from '../formats/dialect/shapes.ts';
+import { requireOneNamespaceForEachKey } from '../formats/doubts/missing-fields.ts';
 import { joinUnread } from '../formats/doubts/unread-fields.ts';
 import { Echoes } from '../formats/echoes.ts';
 import type { RawHistory } from '../formats/file-history.ts';
@@ -76,15 +77,17 @@ export function joinHistories(all: readonly [NamedHistory, ...NamedHistory[]]): 
     excerpt: traitsOfFiles.some(({ excerpt }) => excerpt),
     ...(fileLackingResults && { untold: `${fileLackingResults.path}: ${fileLackingResults.notation?.traits?.untold}` }),
   };
+  const unread = joinUnread(
+    all.flatMap((file) => (file.unread ? { ...file.unread, file: file.path.slice(folder.length) } : [])),
+  );
+  requireOneNamespaceForEachKey(unread.fields, unread.operations);
   const sourceOf = (index: number) => sources.get(operations[index] as MutableOperation);
   return {
     operations: OperationColumns.of(operations),
     format: (files[0] ?? all[0]).format,
     functions: new Map(all.flatMap(({ functions }) => [...functions])),
     ...(files[0]?.reading && { reading: files[0].reading }),
-    unread: joinUnread(
-      all.flatMap(({ unread, path }) => (unread ? { ...unread, file: path.slice(folder.length) } : [])),
-    ),
+    unread,
     echoes: Echoes.join(
       files.flatMap(({ echoes }) => echoes ?? []),
       (operation) => copies.get(operation) ?? operation,

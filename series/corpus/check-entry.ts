@@ -41,7 +41,7 @@ export interface CheckedEntry {
   readonly run?: TrialSummary | undefined;
 }
 
-export interface CheckEntryOptions extends Pick<RecurrenceOptions, 'isExcused'> {
+export interface CheckEntryOptions extends Pick<RecurrenceOptions, 'isExcused' | 'atOnce'> {
   readonly runner: Runner;
   /** Called only if a run has to be stored. */
   readonly store: () => ResultsDatabase;
@@ -52,12 +52,20 @@ export interface CheckEntryOptions extends Pick<RecurrenceOptions, 'isExcused'> 
 
 export async function checkEntry(
   entry: CorpusEntry,
-  { runner, store, signal, part, isExcused }: CheckEntryOptions,
+  { runner, store, signal, part, isExcused, atOnce }: CheckEntryOptions,
 ): Promise<CheckedEntry> {
   const { spec, name, nearbyTries } = entry;
   const isPlanted = spec.bugs.length > 0;
   const tries = entry.tries ?? (isPlanted ? limitsOf(spec).triesMin : 1);
-  const options = { runner, signal, tries, nearbyTries, part, ...(!isPlanted && { database: store, isExcused }) };
+  const options = {
+    runner,
+    signal,
+    tries,
+    nearbyTries,
+    part,
+    atOnce,
+    ...(!isPlanted && { database: store, isExcused }),
+  };
   const { answer, outcome, why, decisiveRun, stage, recorded, tally } = await decideRecurrence(entry, options);
   const runs = pluralize(tally.counted, isSimulated(spec) ? 'seed' : 'replay');
   const differences = findDifferences(entry, recorded.trials[0]);

@@ -31,7 +31,10 @@ export async function tryShapesFirst(
   options: HuntPlanOptions & { readonly seedsMax?: number | undefined; readonly scenario?: string | undefined },
 ): Promise<void> {
   const signal = isSimulated(hunt)
-    ? abortAfter(SIMULATED_MAX_MS, ...(options.signal ? [options.signal] : []))
+    ? abortAfter(
+        Math.min(SIMULATED_MAX_MS, (options.budgetMs ?? Infinity) / 2),
+        ...(options.signal ? [options.signal] : []),
+      )
     : options.signal;
   const { tally, seedsMax = Infinity, scenario, onPlanning } = options;
   const { target, plan, world } = hunt;

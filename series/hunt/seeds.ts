@@ -121,7 +121,7 @@ const postponeWhileUrgent = (followUp: FollowUp, search: Search): FollowUp => ({
 /**
  * Wraps the executor to abort its jobs at the cutoff. One that may be hanging, although others have ended, is unknown.
  * A hosted node's trial takes milliseconds, unless the node loops. Any other trial may be late because the machine is
- * busy, so it must have overrun its plan by half of the budget. A longer hunt thus leaves a hang to the trial's deadline.
+ * busy, so it must have overrun its plan by half of the budget. Otherwise it is only a gap.
  */
 function applyCutoff(
   cutoff: AbortSignal,

@@ -5,7 +5,7 @@
 
 import type { PreflightMismatch } from '../../checker/verdict.ts';
 import { isReadOnlyOperation } from '../../history/declarations/questions.ts';
-import { feedItemsOf, isFeedEvent } from '../../history/declarations/watches.ts';
+import { feedItemsOf, isFeedEvent, isWatchAnswer } from '../../history/declarations/watches.ts';
 import type { Invocation } from '../../history/operation.ts';
 import { MS } from '../../history/time-units.ts';
 import { operationKindOf } from '../../workload/operation-kinds.ts';
@@ -102,8 +102,8 @@ function* surveyWatches(trial: TrialContext, nodes: readonly string[], survey: P
   yield* clients.visitNodes(nodes, function* (client) {
     const { home } = client;
     let hasEvent = false;
-    const { last } = yield* followWatch(trial, client, watch, write.invocation, ({ answer }) => {
-      hasEvent ||= answer.outcome === 'ok' && feedItemsOf(answer.result).some(isFeedEvent);
+    const { last } = yield* followWatch(trial, client, watch, write.invocation, ({ answer: { result } }) => {
+      hasEvent ||= isWatchAnswer(result) && feedItemsOf(result).some(isFeedEvent);
       return false;
     });
     const isSilent = !hasEvent && last.answer.outcome === 'ok';

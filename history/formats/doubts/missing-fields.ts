@@ -4,6 +4,7 @@
  */
 
 import type { OperationColumns } from '../../columns.ts';
+import { keysOf } from '../../declarations/keys-and-values.ts';
 import type { Json, Operation } from '../../operation.ts';
 import { hasRole, isRead, putsValue, returnsFoundValue } from '../../operation-names.ts';
 import { addColumnsAdvice } from '../dialect/columns.ts';
@@ -41,9 +42,8 @@ export function requireNoMissingField(
 ): void {
   const fields = unread.filter(({ name }) => !isHarmless(name) || isMessage(name));
   if (fields.length === 0) return;
+  requireOneNamespaceForEachKey(fields, history);
   const operations = history.objects;
-  for (const field of fields.filter(({ name }) => NAMESPACE_NAME.test(normaliseName(name))))
-    requireOneNamespaceForEachKey(field, operations);
   const isKeyless = operations.every(({ key, f }) => key === null && f !== 'txn');
   const keys = isKeyless ? fields.filter((field) => !isMessage(field.name) && looksLikeKey(field, operations)) : [];
   const taken = [...Object.values(columns), ...fields.map(({ name }) => name).filter(isKeyName)];
@@ -85,15 +85,20 @@ export function requireNoMissingField(
 }
 
 /** The same key in two tables is two objects. */
-function requireOneNamespaceForEachKey({ name, atInvocation }: UnreadField, operations: readonly Operation[]): void {
-  const namespaces = new Map<string, Json>();
-  for (const [at, { key }] of operations.entries()) {
-    const namespace = atInvocation[at];
-    if (key === null || namespace === undefined || (!hasContent(namespace) && namespace !== 0)) continue;
-    const first = namespaces.getOrInsert(JSON.stringify(key), namespace);
-    if (first === namespace) continue;
-    const problem = `key ${shortJson(key)} has the "${name}" ${shortJson(first)}, and also ${shortJson(namespace)}`;
-    throw addIgnoreAdvice(new HistoryError(`${problem}; if those are two objects, put both fields into the key`), name);
+export function requireOneNamespaceForEachKey(fields: readonly UnreadField[], history: OperationColumns): void {
+  for (const { name, atInvocation } of fields) {
+    if (!NAMESPACE_NAME.test(normaliseName(name.split('.').at(-1) ?? ''))) continue;
+    const namespaces = new Map<Json, Json>();
+    for (const [at, operation] of history.objects.entries()) {
+      const namespace = atInvocation[at] ?? '';
+      for (const key of namespace === '' ? [] : keysOf(operation)) {
+        const first = key === null ? namespace : namespaces.getOrInsert(key, namespace);
+        if (first === namespace) continue;
+        const problem = `key ${shortJson(key)} has the "${name}" ${shortJson(first)}, and also ${shortJson(namespace)}`;
+        const remedy = 'if those are two objects, put both fields into the key';
+        throw addIgnoreAdvice(new HistoryError(`${problem}; ${remedy}`), name);
+      }
+    }
   }
 }
 

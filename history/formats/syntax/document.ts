@@ -252,7 +252,7 @@ export class DocumentParser {
       if (!(thrown instanceof HistoryError)) throw thrown;
       this.notes.push(`the log ends in the middle of line ${line}, which was ignored`);
     }
-    if (row === null || !/\d$/.test(text)) return row;
-    throw new HistoryError('the log ends in a number that may be cut off; delete this line, or end it', line);
+    if (row === null || !/\w$/.test(text) || /\s(?:nil|true|false)$/.test(text)) return row;
+    throw new HistoryError('the log ends in a value that may be cut off; delete this line, or end it', line);
   }
 }

@@ -101,3 +101,10 @@ it.each(['NaN', '#REF!', ''])('does not take a file with the damaged process "%s
   const rows = `${process}\t:invoke\t:write\t1\n0\t:ok\t:write\t1\n`;
   expect(await said({ 'history.txt': rows })).toMatch(/^broken.*line 2: process 0 completes what .* on line 1/);
 });
+
+it('joined files are refused if they have the same key in two tables', async () => {
+  const csv = (table: string, start: number) =>
+    `table,process,f,key,value,start,end\n${table},${start},write,x,1,${start},${start + 1}\n`;
+  const files = { 'a.csv': csv('users', 0), 'b.csv': csv('orders', 2) };
+  expect(await said(files, { join: true })).toMatch(/^broken .*key "x" has the "table" "users", and also "orders"/);
+});

@@ -40,11 +40,13 @@ test('a log that ends in the middle of a row leaves its operation open', async (
   await expect(readText(log)).rejects.toThrow('line 11');
 });
 
-test('a log that ends in a number without a line break is refused, since the number may be longer', async () => {
+test('a log that ends in a number or a word without a line break is refused, since that may be longer', async () => {
   const rows = [':invoke\t:read\tnil', ':ok\t:read\t12'].map((row) => logLine('jepsen.print', `0\t${row}`));
   const log = [logLine('jepsen.core', OPTIONS), ...rows].join('');
   expect((await readText(log)).operations).toMatchObject([{ outcome: 'ok', result: 12 }]);
-  await expect(readText(log.slice(0, -2))).rejects.toThrow('line 11: the log ends in a number that may be cut off');
+  await expect(readText(log.slice(0, -2))).rejects.toThrow('line 11: the log ends in a value that may be cut off');
+  await expect(readText(`${log.slice(0, -3)}ni`)).rejects.toThrow('may be cut off');
+  expect((await readText(`${log.slice(0, -3)}nil`)).operations).toMatchObject([{ outcome: 'ok', result: null }]);
 });
 
 test('a record that is neither an event nor an operation is counted, and a damaged event refused', async () => {

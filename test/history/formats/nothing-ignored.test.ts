@@ -381,4 +381,8 @@ test('a key that occurs in two tables is refused, unless the table is said to me
   await expect(readText(csv('orders'))).rejects.toThrow('key "x" has the "table" "users", and also "orders"');
   expect((await readText(csv('orders'), { columns: 'ignore=table' })).operations).toHaveLength(2);
   expect((await readText(csv('users'))).operations).toHaveLength(2);
+  const transactions = ['users', 'orders'].map((table, at) =>
+    JSON.stringify({ meta: { table }, process: 0, f: 'txn', value: [['w', 'x', at]], start: at, end: at + 0.5 }),
+  );
+  await expect(readText(transactions.join('\n'))).rejects.toThrow('key "x" has the "meta.table"');
 });
