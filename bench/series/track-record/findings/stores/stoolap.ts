@@ -54,7 +54,7 @@ export const STOOLAP_FINDINGS: readonly FindingRow[] = [
     name: 'stoolap-insert',
     store,
     finding: 'two transactions insert the same primary key, and both commit',
-    symptom: { anomalies: ['lost-element'], message: /append of 1 to/ },
+    symptom: { anomalies: ['lost-element'], message: /append of 1 (?:to|by)/ },
     byHand: { command: ['node', 'by-hand-insert.mjs'], pattern: /SNAPSHOT, .*both succeeded in [1-9]/ },
   },
   {
