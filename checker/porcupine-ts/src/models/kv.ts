@@ -128,7 +128,7 @@ export const kv = (options: KvOptions = {}): KvModel => {
   const specialised = (timeline: Timeline<KvInput, KvOutput>, relaxation?: Relaxation<KvState>): Search | null => {
     const { operations } = timeline;
     const key = onlyKeyOf(operations);
-    if (key === undefined) return relaxation ? null : createSnapshotSearch(model, timeline, initial, valueIn);
+    if (key === undefined) return relaxation ? null : createSnapshotSearch(timeline, initial);
     const single = timeline as Timeline<KvStep, KvOutput>;
     const { initial: start, ...rest } = relaxation ?? {};
     const relaxed = start === undefined ? rest : { ...rest, initial: valueIn(start, key) };

@@ -6,18 +6,18 @@
  * order of the writes to the other keys.
  */
 
-import type { Value } from '../model.ts';
 import { type DeadEndCheck, NO_DEAD_END, type OpenSlots } from '../search/search.ts';
 import type { Timeline } from '../timeline.ts';
-import { isSameValue } from '../value.ts';
 
 /** How far beyond the open reads the check looks. Later reads would cost time at every step, and rarely prune. */
 const HORIZON_EVENTS = 32;
 
 /** A key with one of its values. Operations that write or read the same value share this object. */
 export interface Version {
-  readonly key: string;
-  readonly value: Value;
+  /** The key's index in a state. */
+  readonly slot: number;
+  /** Distinct among the values of this key that were read. The initial value has 0. */
+  id: number;
 }
 
 /** What an operation does: it writes one key, or reads any number of keys. */
@@ -37,7 +37,7 @@ export class NeededValuesCheck<S> implements DeadEndCheck<S> {
   reachedEvent = 0;
   private readonly timeline: Timeline<unknown, unknown>;
   private readonly accesses: readonly Access[];
-  private readonly valueIn: (state: S, key: string) => Value;
+  private readonly holds: (state: S, version: Version) => boolean;
   /** By operation. A read that never returned needs nothing. */
   private readonly needs: (readonly Need[])[];
   private readonly unreturnedWrites = new Map<Version, number[]>();
@@ -45,11 +45,11 @@ export class NeededValuesCheck<S> implements DeadEndCheck<S> {
   constructor(
     timeline: Timeline<unknown, unknown>,
     accesses: readonly Access[],
-    valueIn: (state: S, key: string) => Value,
+    holds: (state: S, version: Version) => boolean,
   ) {
     this.timeline = timeline;
     this.accesses = accesses;
-    this.valueIn = valueIn;
+    this.holds = holds;
     this.needs = accesses.map(() => []);
     const { events, returns } = timeline;
     const lastWriteCalls = new Map<Version, number>();
@@ -81,7 +81,7 @@ export class NeededValuesCheck<S> implements DeadEndCheck<S> {
 
   private canRead(index: number, state: S, position: number, open: OpenSlots): boolean {
     for (const { version, lastWriteCall } of this.needs[index]!) {
-      if (lastWriteCall > position || isSameValue(this.valueIn(state, version.key), version.value)) continue;
+      if (lastWriteCall > position || this.holds(state, version)) continue;
       if (!this.isWriteLeft(version, this.timeline.returns[index]!, open)) return false;
     }
     return true;

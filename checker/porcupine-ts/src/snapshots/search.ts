@@ -4,67 +4,73 @@
  * state for all values of a key that nobody reads, whose writes thus become interchangeable.
  */
 
-import type { Model, Value } from '../model.ts';
+import { type Model, type Value, VETTED } from '../model.ts';
 import type { KvInput, KvOutput, KvStep } from '../models/kv-operations.ts';
 import type { CheckOperation } from '../operation.ts';
 import { createGeneralSearch } from '../search/general.ts';
 import type { Search } from '../search/search.ts';
 import type { Timeline } from '../timeline.ts';
-import { Interner, toCanonicalJson } from '../value.ts';
+import { toCanonicalJson } from '../value.ts';
 import { withFirstFailure } from './first-failure.ts';
 import { type Access, NeededValuesCheck, type Version } from './needed-values.ts';
+import { type Vector, Vectors } from './vectors.ts';
 
 type KvOperation = CheckOperation<KvInput, KvOutput>;
 
+/** The id of every version that nobody has read. No read can tell these apart. */
+const UNREAD = -1;
+
 /** Null unless the history has only puts, deletes, gets and transactions of gets. `initial` is what a delete leaves. */
-export const createSnapshotSearch = <S>(
-  model: Model<S, KvInput, KvOutput>,
-  timeline: Timeline<KvInput, KvOutput>,
-  initial: Value,
-  valueIn: (state: S, key: string) => Value,
-): Search | null => {
-  if (!timeline.operations.every(({ input }) => isPlainWrite(input) || stepsOf(input).every(isGet))) return null;
+export const createSnapshotSearch = (timeline: Timeline<KvInput, KvOutput>, initial: Value): Search | null => {
+  if (!timeline.operations.every(isPlain)) return null;
   return withFirstFailure(timeline, (part) => {
-    const accesses = listAccesses(part.operations, initial);
-    const merged = { ...part, operations: mergeUnreadValues(part.operations, accesses) };
-    const lookahead = new NeededValuesCheck(part, accesses, valueIn);
-    // The model's own key formats and sorts all entries, which takes most of the time if there are many.
-    const keys = [...new Set(accesses.flatMap(({ written }) => written?.key ?? []))];
-    const values = new Interner();
-    const key = (state: S): string => keys.map((name) => values.idOf(valueIn(state, name))).join();
+    const { accesses, keyCount } = listAccesses(part.operations, initial);
+    const vectors = new Vectors(keyCount);
+    const holds = (state: Vector, { slot, id }: Version): boolean => vectors.get(state, slot) === id;
+    const model: Model<Vector, Access, KvOutput> = {
+      name: 'kv',
+      [VETTED]: true,
+      init: () => vectors.zeros,
+      step(state, { written, read }) {
+        if (written !== null) return vectors.with(state, written.slot, written.id);
+        return read.every((version) => holds(state, version)) ? state : undefined;
+      },
+      key: (state) => state.join(),
+      observes: ({ written }) => written === null,
+      effect: ({ written }) => (written === null ? undefined : `${written.slot} ${written.id}`),
+    };
+    const operations = part.operations.map((operation, at) => ({ ...operation, input: accesses[at]! }));
+    const lookahead = new NeededValuesCheck(part, accesses, holds);
     return {
-      search: createGeneralSearch({ ...model, key }, merged, {}, lookahead),
+      search: createGeneralSearch(model, { ...part, operations }, {}, lookahead),
       reachedEvent: () => lookahead.reachedEvent,
     };
   });
 };
 
-const isPlainWrite = ({ f }: KvInput): boolean => f === 'put' || f === 'delete';
-const isGet = ({ f }: KvStep): boolean => f === 'get';
-const stepsOf = (input: KvInput): readonly KvStep[] => (input.f === 'txn' ? input.steps : [input]);
+/** A transaction of gets cannot abort, which only the kv model knows. */
+const isPlain = ({ input, output }: KvOperation): boolean =>
+  input.f === 'txn'
+    ? input.steps.every(({ f }) => f === 'get') && (output === undefined || Array.isArray(output))
+    : input.f === 'put' || input.f === 'delete' || input.f === 'get';
 
-const listAccesses = (operations: readonly KvOperation[], initial: Value): Access[] => {
-  const versionsByKey = new Map<string, Map<string, Version>>();
-  const versionOf = (key: string, value: Value): Version =>
-    versionsByKey.getOrInsertComputed(key, () => new Map()).getOrInsert(toCanonicalJson(value), { key, value });
-  return operations.map(({ input, output }) => {
+const listAccesses = (operations: readonly KvOperation[], initial: Value): { accesses: Access[]; keyCount: number } => {
+  const keys = new Map<string, { readonly slot: number; readonly versions: Map<string, Version> }>();
+  const initialText = toCanonicalJson(initial);
+  const versionOf = (key: string, value: Value): Version => {
+    const { slot, versions } = keys.getOrInsertComputed(key, () => ({ slot: keys.size, versions: new Map() }));
+    const text = toCanonicalJson(value);
+    return versions.getOrInsert(text, { slot, id: text === initialText ? 0 : UNREAD });
+  };
+  const accesses = operations.map(({ input, output }): Access => {
     if (input.f === 'put') return { written: versionOf(input.key, input.value), read: [] };
     if (input.f === 'delete') return { written: versionOf(input.key, initial), read: [] };
-    const outputs = input.f !== 'txn' ? [output] : Array.isArray(output) ? (output as readonly Value[]) : [];
-    const read = stepsOf(input).flatMap(({ key }, at) =>
-      outputs[at] === undefined ? [] : versionOf(key, outputs[at]),
-    );
+    const steps: readonly KvStep[] = input.f === 'txn' ? input.steps : [input];
+    const outputs = input.f === 'txn' ? ((output ?? []) as readonly Value[]) : [output];
+    const read = steps.flatMap(({ key }, at) => (outputs[at] === undefined ? [] : versionOf(key, outputs[at])));
     return { written: null, read };
   });
-};
-
-/** Gives all puts of a key whose values nobody has read the first of those values. No read can tell the difference. */
-const mergeUnreadValues = (operations: readonly KvOperation[], accesses: readonly Access[]): KvOperation[] => {
-  const versionsRead = new Set<Version | null>(accesses.flatMap(({ read }) => read));
-  const firstUnreadPuts = new Map<string, KvInput>();
-  return operations.map((operation, index) => {
-    const { input } = operation;
-    if (input.f !== 'put' || versionsRead.has(accesses[index]!.written)) return operation;
-    return { ...operation, input: firstUnreadPuts.getOrInsert(input.key, input) };
-  });
+  let lastId = 0;
+  for (const { read } of accesses) for (const version of read) if (version.id === UNREAD) version.id = ++lastId;
+  return { accesses, keyCount: keys.size };
 };

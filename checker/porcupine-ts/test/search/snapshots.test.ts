@@ -2,6 +2,7 @@ import { expect, it } from 'vitest';
 import { check } from '../../src/check.ts';
 import { kv } from '../../src/models/kv.ts';
 import { createGeneralSearch } from '../../src/search/general.ts';
+import { Vectors } from '../../src/snapshots/vectors.ts';
 import { buildTimeline } from '../../src/timeline.ts';
 import { randomHistory } from '../histories.ts';
 import { snapshotSubject } from '../subjects.ts';
@@ -44,3 +45,16 @@ it('a timed-out delete and a timed-out put of nothing can each explain a read', 
   });
   expect(check(kv(), history).outcome).toBe('pass');
 });
+
+it.each([1, 16, 17, 256, 257, 5000])(
+  'vectors of length %i keep each number, and equal ones have equal roots',
+  (length) => {
+    const vectors = new Vectors(length);
+    const places = Array.from({ length }, (_, at) => at);
+    const fill = (order: number[]) => order.reduce((vector, at) => vectors.with(vector, at, at + 1), vectors.zeros);
+    const full = fill(places);
+    expect(places.map((at) => vectors.get(full, at) - 1)).toEqual(places);
+    expect(fill(places.toReversed())).toEqual(full);
+    expect(places.reduce((vector, at) => vectors.with(vector, at, 0), full)).toEqual(vectors.zeros);
+  },
+);
