@@ -47,7 +47,18 @@ export interface TextbookLimits {
   readonly memoryBytes?: number;
 }
 
+/** The cached visits with one number of linearized operations. */
+interface Level {
+  readonly visits: Set<string>;
+  bytes: number;
+}
+
 const BYTES_PER_STEP = 100;
+/**
+ * To reject a long history, the search backtracks through all of it, and seldom gets far ahead again. So a cache of
+ * this size forgets the levels that lie more than `levelsAhead` beyond the search. That can only repeat work.
+ */
+const FULL_CACHE = { bytes: 2 ** 26, levelsAhead: 1000 };
 
 /**
  * Decides one partition, or returns `unknown` if a limit is reached. Time and memory are O(n · 2^c · states) at best.
@@ -73,7 +84,7 @@ export function* resumableTextbookSearch<S, I, O>(
   mustPause: (steps: number, bytes: number) => boolean,
 ): Generator<TextbookResult, TextbookResult> {
   const { head, completed } = buildEntryList(operations);
-  const cache = new Set<string>();
+  const cache: Level[] = [];
   let last: Call<S> | null = null;
   let longest: Call<S> | null = null;
   let furthest: Entry = head;
@@ -97,9 +108,13 @@ export function* resumableTextbookSearch<S, I, O>(
       if (next !== undefined) {
         lift(entry);
         const visit = nameVisit(head, model.key(next));
-        if (!cache.has(visit)) {
-          cache.add(visit);
-          bytes += BYTES_PER_STEP + 2 * visit.length;
+        const level: Level = cache[countOf(last)] ?? { visits: new Set(), bytes: 0 };
+        if (!level.visits.has(visit)) {
+          cache[countOf(last)] = level;
+          level.visits.add(visit);
+          const added = BYTES_PER_STEP + 2 * visit.length;
+          level.bytes += added;
+          bytes += added;
           last = { entry, state, earlier: last, count: countOf(last) + 1 };
           state = next;
           if (operation.return !== null) remaining--;
@@ -119,6 +134,8 @@ export function* resumableTextbookSearch<S, I, O>(
       return { outcome: 'violation', linearization: null, longest: listIds(longest), stuckAt, steps };
     }
     ({ entry, state, earlier: last } = last as Call<S>);
+    while (bytes > FULL_CACHE.bytes && cache.length > countOf(last) + FULL_CACHE.levelsAhead)
+      bytes -= cache.pop()!.bytes;
     if (operations[entry.index]!.return !== null) remaining++;
     unlift(entry);
     entry = entry.next;

@@ -7,7 +7,7 @@ import { counter } from '../src/models/counter.ts';
 import { type KvInput, type KvOutput, kv } from '../src/models/kv.ts';
 import { register } from '../src/models/register.ts';
 import type { CheckOperation } from '../src/operation.ts';
-import { textbookSearch } from '../src/textbook-search.ts';
+import { resumableTextbookSearch, textbookSearch } from '../src/textbook-search.ts';
 import { buildTimeline } from '../src/timeline.ts';
 import { endless as endlessModel, slow } from './slow-model.ts';
 
@@ -229,6 +229,18 @@ describe('limits', () => {
     expect(outcome).toBe('unknown');
     expect(steps).toBeLessThan(2000);
     expect(textbookSearch(slow, sequential, { memoryBytes: 2 ** 21 }).outcome).toBe('pass');
+  });
+
+  it('let the textbook search reject a history whose visits do not all fit', () => {
+    const padding = 'x'.repeat(4000);
+    const model = { ...endless().model, key: () => padding };
+    // Each four concurrent operations have 15 visits of 8 kB, which makes 180 MB.
+    const history = concurrently(1, ...new Array<string>(6000).fill('a'), 'never').map((operation, id) => {
+      const call = 2 * Math.floor(id / 4);
+      return { ...operation, call, return: call + 1 };
+    });
+    const { value } = resumableTextbookSearch(model, history, (_, bytes) => bytes > 2 ** 27).next();
+    expect(value).toMatchObject({ outcome: 'violation', stuckAt: 6000 });
   });
 
   it('apply to enumeration', () => {

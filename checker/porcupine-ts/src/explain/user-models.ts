@@ -12,6 +12,8 @@ import { type Core, findCore } from './core.ts';
 import { type ConfirmedCore, confirmFromStart, startConfirmation } from './proof.ts';
 
 const FIRST_TURN = { historySteps: 50_000, coreSteps: 15_000, coreMs: 400 };
+/** A long history needs about so many steps for each operation, even if it is easy. */
+const STEPS_PER_OPERATION = 50;
 const TURN_GROWTH = 4;
 /** The fraction of the remaining time that a core may take, while the history may yet be confirmed and afterwards. */
 const CORE_SHARE = { meanwhile: 0.1, afterwards: 0.5 };
@@ -36,7 +38,7 @@ export const confirmThenShrink = <S, I, O>(
   for (let scale = 1; ; scale *= TURN_GROWTH) {
     let isPaused = false;
     const confirmation = confirmHistory((steps) => {
-      isPaused = steps > scale * FIRST_TURN.historySteps || timeLeft() <= 0;
+      isPaused = steps > STEPS_PER_OPERATION * history.length + scale * FIRST_TURN.historySteps || timeLeft() <= 0;
       return isPaused;
     });
     const whole = { core: { operations: history, start: null, minimal: false }, confirmation };
