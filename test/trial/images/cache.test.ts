@@ -78,6 +78,16 @@ describe.skipIf(lacks('linux'))('the cache of images', () => {
     expect(fs.readFileSync(sourceOf(read(1), 'changed')).equals(contents)).toBe(true);
   });
 
+  it('takes no old time that a program has set for a seal', () => {
+    const { pathOf, save, read } = createCache(Infinity, ['/data']);
+    for (const number of [1, 2]) {
+      fs.writeFileSync(pathOf('log'), String(number));
+      fs.utimesSync(pathOf('log'), 0, 0);
+      save(number);
+    }
+    expect(fs.readFileSync(sourceOf(read(2), 'log'), 'utf8')).toBe('2');
+  });
+
   it('removes the images that were used longest ago, once they exceed its limit', () => {
     const { pathOf, save, read, listImages } = createCache(3.9 * FILE_BYTES);
     for (const number of [1, 2, 3, 4, 5]) {

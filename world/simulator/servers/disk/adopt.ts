@@ -17,7 +17,7 @@ export function adoptFolder(
   folder: Buffer,
   model: DiskModel,
   pages: PageStore,
-  seals?: WeakMap<Inode, number>,
+  seals?: WeakMap<Inode, number | undefined>,
 ): string[] {
   const differing = new Set<string>();
   const hardLinks = new Map<bigint, Inode>();
@@ -74,7 +74,7 @@ export function adoptFolder(
   }
 
   function matchesModel(file: Inode, realPath: Buffer, stat: fs.Stats): boolean {
-    if (seals?.get(file) === stat.mtimeMs / 1000) return true;
+    if (seals?.get(file) === stat.mtimeMs) return true;
     return withAccess(realPath, () => hasSameContents(realPath, pages.pagesOf(file.id)), stat);
   }
 
