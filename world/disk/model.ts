@@ -77,6 +77,8 @@ export class DiskModel {
   readonly #rewritten = new WeakSet<Inode>();
   readonly #unlinked = new Set<Inode>();
   #failedPages = new Map<Inode, FailedPages>();
+  /** The descriptors whose syncs of each file have failed. No image needs them, because its nodes are down. */
+  readonly #failedSyncers = new WeakMap<Inode, Set<number>>();
   #lastId = 0;
 
   constructor(root: Ownership, contents: FileContents, nowMs: () => number, undoBytesMax = UNDO_BYTES_MAX) {
@@ -258,8 +260,13 @@ export class DiskModel {
     if (dataChanges.length > 0) this.#addToJournal('data', file, [], dataChanges);
   }
 
-  /** fsync, or with `isDataOnly` fdatasync. A write with O_SYNC or O_DSYNC syncs only the pages of its `range`. */
-  sync(inode: Inode, isDataOnly = false, range?: FileRange): void {
+  /**
+   * fsync, or with `isDataOnly` fdatasync. A write with O_SYNC or O_DSYNC syncs only the pages of its `range`. `syncer`
+   * identifies the descriptor.
+   */
+  sync(inode: Inode, isDataOnly = false, range?: FileRange, syncer = 0): void {
+    // Linux would have told this descriptor of the error too, unless a restarted process has opened it.
+    if (this.#failedSyncers.get(inode)?.has(syncer) === false) this.forgetFailedSyncs(inode);
     const unsynced = this.#undoLog.unsynced(inode);
     const changes = range === undefined ? unsynced : selectChangesInPages(unsynced, range);
     const uncommitted = this.#uncommitted.get(inode);
@@ -274,7 +281,9 @@ export class DiskModel {
   }
 
   /** A `sync` that has returned an error. */
-  failSync(file: Inode, range: FileRange = [0, file.size]): void {
+  failSync(file: Inode, range: FileRange = [0, file.size], syncer = 0): void {
+    if (!this.#failedPages.has(file)) this.#failedSyncers.delete(file);
+    this.#failedSyncers.getOrInsert(file, new Set()).add(syncer);
     const submitted = new Set(this.#journal.flatMap(({ dataChanges }) => dataChanges));
     const writes = this.#undoLog.listLatestWrites(file, (change) => !submitted.has(change));
     addFailedPages(this.#failedPages.getOrInsert(file, new Map()), writes, range);

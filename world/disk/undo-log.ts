@@ -79,7 +79,8 @@ export class UndoLog {
 
   /** The file's last changes, as far back as they are unsynced writes that satisfy `isWanted`. */
   listLatestWrites(file: Inode, isWanted: (write: FileChange) => boolean): FileChange[] {
-    const log = this.#changes.get(file) ?? [];
+    // A resize that cuts nothing off leaves those writes as they are.
+    const log = this.#changes.get(file)?.filter(({ at, length, sizeBefore }) => length > 0 || at < sizeBefore) ?? [];
     return log.slice(log.findLastIndex((change) => change.isDurable || change.isMetadata || !isWanted(change)) + 1);
   }
 

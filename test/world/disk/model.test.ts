@@ -209,6 +209,8 @@ describe('the disk model', () => {
     ['appends to the last page', 'o0n'],
     ['writes all again', 'nnn'],
     ['restarts', 'nnn'],
+    ['syncs through another descriptor', 'nnn'],
+    ['has also grown the file', 'o00'],
     ['loses power at once', 'o'],
   ])('if a store %s after a failed sync of three pages, keeps "%s"', (step, expected) => {
     const { disk, open, read } = inMemory();
@@ -216,7 +218,9 @@ describe('the disk model', () => {
     disk.write(file, 0, Buffer.alloc(4096, 'o'));
     disk.sync(file);
     disk.write(file, 0, Buffer.alloc(9000, 'n'));
+    if (step === 'has also grown the file') disk.truncate(file, 10_000);
     disk.failSync(file);
+    if (step === 'syncs through another descriptor') disk.sync(file, false, undefined, 7);
     if (step === 'appends to the last page') disk.write(file, 9000, Buffer.from('n'));
     if (step === 'writes all again') disk.write(file, 0, read(file));
     if (step === 'restarts') disk.forgetFailedSyncs();

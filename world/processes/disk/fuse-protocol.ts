@@ -129,10 +129,8 @@ export const FUSE_OUT = {
   entry: (inode: Inode) =>
     packUint32s(...u64(inode.id), 0, 0, CACHE_SECONDS, 0, CACHE_SECONDS, 0, 0, 0, ...encodeAttributes(inode)),
   attr: (inode: Inode) => packUint32s(CACHE_SECONDS, 0, 0, 0, ...encodeAttributes(inode)),
-  open: packUint32s(0, 0, KEEP_CACHE, 0),
-  openAndDropCache: packUint32s(0, 0, 0, 0),
+  open: (handle: number, keepsCache: boolean) => packUint32s(...u64(handle), keepsCache ? KEEP_CACHE : 0, 0),
   ioctl: packUint32s(...zeros(4)),
-  opendir: (handle: number) => packUint32s(...u64(handle), 0, 0),
   write: (bytes: number) => packUint32s(bytes, 0),
   /** A disk of 64 GiB that is half empty, or full: blocks, bfree, bavail, files, ffree, bsize, namelen and frsize. */
   statfs(isFull: boolean) {

@@ -114,16 +114,18 @@ function createHandlers(
     disk.rename(requestInode(), request.name(namesAt), to, request.name(namesAt, 1), flags === RENAME.exchange);
     return FUSE_OUT.empty;
   };
+  let lastHandle = 0;
   const sync: Handler = () => {
     const id = request.id;
+    const handle = request.u64(0);
     const inode = requestInode();
     const isDataOnly = (request.u32(8) & SYNC_DATA_ONLY) !== 0;
     const range = takeSyncedRange(inode);
     inode.syncs++;
     // Data becomes durable in the same step that answers, so no answered sync can be lost.
     drive.sync(inode, (error) => {
-      if (error === null) disk.sync(inode, isDataOnly, range);
-      else disk.failSync(inode, range);
+      if (error === null) disk.sync(inode, isDataOnly, range, handle);
+      else disk.failSync(inode, range, handle);
       reply(id, error);
     });
     return null;
@@ -162,13 +164,13 @@ function createHandlers(
     },
     mknod: () => referenceEntry(create(16, request.u32(0))),
     mkdir: () => referenceEntry(create(8, request.u32(0) | FILE_TYPE.directory)),
-    create: () => Buffer.concat([referenceEntry(create(16, request.u32(4))), FUSE_OUT.open]),
+    create: () => Buffer.concat([referenceEntry(create(16, request.u32(4))), FUSE_OUT.open(++lastHandle, true)]),
     link: () => referenceEntry(disk.link(requestInode(), request.name(8), disk.inode(request.u64(0)))),
     unlink: remove,
     rmdir: remove,
     rename: () => rename(8, 0),
     rename2: () => rename(16, request.u32(8)),
-    open: () => (wronglyCached.delete(requestInode()) ? FUSE_OUT.openAndDropCache : FUSE_OUT.open),
+    open: () => FUSE_OUT.open(++lastHandle, !wronglyCached.delete(requestInode())),
     release() {
       disk.close(requestInode());
       return FUSE_OUT.empty;
@@ -228,7 +230,7 @@ function createListingHandlers(
   const listings = new Map<number, readonly (readonly [string, Inode])[]>();
   let lastHandle = 0;
   return {
-    opendir: () => FUSE_OUT.opendir(++lastHandle),
+    opendir: () => FUSE_OUT.open(++lastHandle, false),
     readdir() {
       const directory = disk.inode(request.inode);
       const handle = request.u64(0);

@@ -73,6 +73,7 @@ describe.skipIf(lacks('mount', 'perl'))("a node's mounted disk", () => {
   it.each([
     ['goes on', 'old'],
     ['restarts', 'new'],
+    ['takes another descriptor', 'new'],
   ])('if a program %s after a failed sync and syncs again, keeps "%s"', async (step, left) => {
     const { world, run, setFault, cutAndRead } = await startNode();
     await run(WRITE);
@@ -81,7 +82,8 @@ describe.skipIf(lacks('mount', 'perl'))("a node's mounted disk", () => {
     await setFault({ kind: 'none' });
     if (step === 'restarts')
       for (const act of [world.crashes.kill, world.crashes.restart]) await new Promise((done) => act('n1', done));
-    expect(await run('libc.fsync(file)')).toBe('0');
+    const descriptor = step === 'goes on' ? 'file' : "os.open(f'/proc/self/fd/{file}', os.O_RDONLY)";
+    expect(await run(`libc.fsync(${descriptor})`)).toBe('0');
     expect(await cutAndRead()).toBe(left);
   });
 

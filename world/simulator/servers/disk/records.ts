@@ -37,10 +37,10 @@ export type DiskReport = { readonly path: string } & (
   | { readonly kind: 'sync-called'; readonly isSlowed: boolean }
   /** If the next report is 'synced', its empty path means this deleted file, and not the folder. */
   | { readonly kind: 'syncing-deleted'; readonly realInode: number; readonly size: number }
-  /** The next report is 'synced', and covers only this part of the file. */
+  /** The next report is 'synced' or 'sync-failed', and covers only this part of the file. */
   | { readonly kind: 'syncing-range'; readonly start: number; readonly end: number }
-  | { readonly kind: 'synced'; readonly isDataOnly: boolean }
-  | { readonly kind: 'sync-failed'; readonly start: number; readonly end: number }
+  /** `syncer` identifies the call's process and descriptor. */
+  | { readonly kind: 'synced' | 'sync-failed'; readonly isDataOnly: boolean; readonly syncer: number }
   /** An injected fault has made a call fail. */
   | { readonly kind: 'refused' }
   /** A write outside the folder. Its path is absolute. */
@@ -79,7 +79,6 @@ export function decodeDiskReport(record: EmittedRecord): DiskReport {
     case 'measured':
       return { kind, path, size: values[0] };
     case 'syncing-range':
-    case 'sync-failed':
     case 'punched':
     case 'reserved':
       return { kind, path, start: values[0], end: values[1] };
@@ -88,7 +87,8 @@ export function decodeDiskReport(record: EmittedRecord): DiskReport {
     case 'sync-called':
       return { kind, path, isSlowed: values[0] === 1 };
     case 'synced':
-      return { kind, path, isDataOnly: values[0] === 1 };
+    case 'sync-failed':
+      return { kind, path, isDataOnly: values[0] === 1, syncer: values[1] };
     case 'elsewhere':
       return { kind, path, outlastsTrial: values[0] === 1 };
     default:

@@ -10,7 +10,7 @@ import { readWrittenBlocks } from '../../../../runtime/written-blocks.ts';
 import { collectPaths, Errno, hasType, type Inode, joinPathBytes } from '../../../disk/inode.ts';
 import type { PowerCutLoss } from '../../../disk/loss.ts';
 import { DiskModel } from '../../../disk/model.ts';
-import type { UndoListener } from '../../../disk/undo-log.ts';
+import type { FileRange, UndoListener } from '../../../disk/undo-log.ts';
 import type { Clock, TearSeed } from '../../../world.ts';
 import type { IoRecorder } from '../io/recorder.ts';
 import { withAccess } from './access.ts';
@@ -53,7 +53,7 @@ export class DiskTracker {
   /** The model's time while it takes a write that was found late. */
   #backdatedNs: number | null = null;
   /** Each file's seal, from when it last matched the model. */
-  readonly #seals = new WeakMap<Inode, number>();
+  readonly #seals = new WeakMap<Inode, number | undefined>();
   readonly #inodeNumbers = new WeakMap<Inode, number>();
   /** The files that have lost a name. */
   readonly #filesByRealInode = new Map<number, Inode>();
@@ -279,22 +279,22 @@ export class DiskTracker {
         break;
       case 'synced': {
         const inode = this.#findSyncedInode(path, report.isDataOnly);
-        const previous = this.#previousReport;
-        model.sync(
-          inode,
-          report.isDataOnly,
-          previous?.kind === 'syncing-range' ? [previous.start, previous.end] : undefined,
-        );
+        model.sync(inode, report.isDataOnly, this.#findSyncedRange(), report.syncer);
         // Its unreported writes may have made this sync commit the file system's journal, so assume that they did.
         if (this.#untrackedFiles.has(inode)) model.sync(model.root);
         break;
       }
       case 'sync-failed':
-        model.failSync(this.#findInode(path), [report.start, report.end]);
+        model.failSync(this.#findInode(path), this.#findSyncedRange(), report.syncer);
         break;
       case 'all-synced':
         model.syncAll();
     }
+  }
+
+  #findSyncedRange(): FileRange | undefined {
+    const previous = this.#previousReport;
+    return previous?.kind === 'syncing-range' ? [previous.start, previous.end] : undefined;
   }
 
   /**

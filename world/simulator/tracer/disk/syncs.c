@@ -38,6 +38,11 @@ void begin_sync(struct thread *thread, enum disk_work work, const char *path, in
   wait_for_disk(thread, work, is_stalled ? NEVER - now() : MAX(ns, current_drive()->stalled_until - now()));
 }
 
+/* One number for the call's process and descriptor. */
+static double identify_syncer(const struct thread *thread) {
+  return thread->process->id * 65536.0 + (argument(thread, 0) & 0xffff);
+}
+
 /* Returns false if the sync of this range of the file has failed, or the node has halted. */
 static bool check_sync_faults(struct thread *thread, const char *path, off_t start, off_t end) {
   if (check_file_crash_point(thread, CRASH_BEFORE, CRASH_AT_SYNC, path)) return false;
@@ -46,15 +51,16 @@ static bool check_sync_faults(struct thread *thread, const char *path, off_t sta
                (current_drive()->fault == DISK_FAULT_WRITE_ERROR && call_number(thread) == SYS_msync);
   // sync(2) cannot return an error.
   if (!fails || call_number(thread) == SYS_sync) return true;
-  report_change(REPORT_SYNC_FAILED, path, start, end);
+  report_change(REPORT_SYNCING_RANGE, path, start, end);
+  report_change(REPORT_SYNC_FAILED, path, 0, identify_syncer(thread));
   fail_disk_call(thread, EIO);
   return false;
 }
 
-static void note_synced(const char *path, ino_t inode, bool is_data_only) {
+static void note_synced(const struct thread *thread, const char *path, ino_t inode, bool is_data_only) {
   struct written_file *file = find_written_file(inode);
   if (file != NULL) file->is_unsynced = false;
-  report_change(REPORT_SYNCED, path, is_data_only, 0);
+  report_change(REPORT_SYNCED, path, is_data_only, identify_syncer(thread));
 }
 
 static void complete_sync(struct thread *thread, const char *path, long result) {
@@ -66,7 +72,7 @@ static void complete_sync(struct thread *thread, const char *path, long result) 
 void end_sync(struct thread *thread, const char *path, bool is_data_only) {
   if (!check_sync_faults(thread, path, 0, INT64_MAX)) return;
   flush_mapped_range(thread->disk_inode, 0, INT64_MAX);
-  note_synced(path, thread->disk_inode, is_data_only);
+  note_synced(thread, path, thread->disk_inode, is_data_only);
   complete_sync(thread, path, 0);
 }
 
@@ -76,7 +82,7 @@ void end_write_sync(struct thread *thread, const char *path, bool is_data_only, 
   if (!check_sync_faults(thread, path, write->offset, end)) return;
   flush_mapped_range(thread->disk_inode, write->offset / page * page, roundup(end, page));
   report_change(REPORT_SYNCING_RANGE, path, write->offset, end);
-  note_synced(path, thread->disk_inode, is_data_only);
+  note_synced(thread, path, thread->disk_inode, is_data_only);
   complete_sync(thread, path, write->length);
 }
 
@@ -124,11 +130,11 @@ static bool find_next_mapping(const struct thread *thread, FILE *maps, struct ma
 }
 
 /* As on a mount, this keeps the mapped writes in the range, and all that the model already knows of the file. */
-static void sync_mapped_range(const struct mapped_range *range) {
+static void sync_mapped_range(const struct thread *thread, const struct mapped_range *range) {
   // A file is not watched if it was mapped before another process, or the move of a directory, brought it here.
   if (range->is_writable && !is_watched(range->inode)) report_change(REPORT_UNWATCHED, range->path, 0, 0);
   flush_mapped_range(range->inode, range->start, range->end);
-  note_synced(range->path, range->inode, true);
+  note_synced(thread, range->path, range->inode, true);
 }
 
 /* Handles msync. As on Linux, MS_ASYNC does nothing. */
@@ -142,8 +148,8 @@ bool sync_mappings(struct thread *thread) {
   bool is_inside = find_next_mapping(thread, maps, &first);
   if (is_inside && !thread->is_retrying) begin_sync(thread, DISK_SYNCING, first.path, note_written(first.inode)->inode);
   else if (is_inside && check_sync_faults(thread, first.path, first.start, first.end)) {
-    sync_mapped_range(&first);
-    while (find_next_mapping(thread, maps, &next)) sync_mapped_range(&next);
+    sync_mapped_range(thread, &first);
+    while (find_next_mapping(thread, maps, &next)) sync_mapped_range(thread, &next);
     complete_sync(thread, first.path, 0);
   }
   fclose(maps);

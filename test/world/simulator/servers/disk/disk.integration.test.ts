@@ -131,6 +131,7 @@ describe.skipIf(lacks('python3') || (await lacksPtrace()))("a simulated server's
   it.each([
     ['goes on', 'old'],
     ['restarts', 'new'],
+    ['takes another descriptor', 'new'],
   ])('if a program %s after a failed sync and syncs again, keeps "%s"', async (step, left) => {
     const machine = await createMachine();
     machine.run("f = opened('f'); write(f, b'old'); sync()");
@@ -138,7 +139,8 @@ describe.skipIf(lacks('python3') || (await lacksPtrace()))("a simulated server's
     expect(machine.run("pwrite(f, b'new', 0); fsync(f)")).toBe('EIO');
     machine.disk.setFault({ kind: 'none' });
     if (step === 'restarts') machine.kill();
-    expect(machine.run("f = opened('f'); fsync(f); said = drain(f)")).toBe('new');
+    if (step !== 'goes on') machine.run("f = opened('f')");
+    expect(machine.run("fsync(f); said = drain(opened('f'))")).toBe('new');
     expect(machine.cut().lost?.files).toMatchObject(left === 'old' ? [{ path: 'f', bytes: 3, syncFailed: true }] : []);
     expect(machine.read('f')).toBe(left);
   });
