@@ -38,8 +38,6 @@ export interface AgeingCoverage {
   readonly crashed: number;
 }
 
-/** The most branches before each stage. It comes sooner once no unusual window is untried. */
-const BRANCHES_BEFORE_STAGE = [0, 0, 3, 12];
 const BRANCHES_BEFORE_CLOSING = 16;
 const BRANCHES_OF_NEW_STAGE = 16;
 const UNUSUAL_MIN = 0.5;
@@ -89,9 +87,8 @@ export class Exploration {
   }
 
   takeNext(): AgedTrial | undefined {
-    const hasUnusual = this.#hasUnusualWindow();
-    const isDue = ({ afterBranches, stage }: PlannedTrial) =>
-      afterBranches <= this.#takenCount || this.#candidates.length === 0 || (stage !== undefined && !hasUnusual);
+    const isDue = ({ afterBranches }: PlannedTrial) =>
+      afterBranches <= this.#takenCount || this.#candidates.length === 0;
     const position = this.#planned.findIndex(isDue);
     if (position >= 0) return this.#planned.splice(position, 1)[0];
     // After the best windows of a new stage, each change gets a branch before any gets another.
@@ -159,8 +156,9 @@ export class Exploration {
     // Only long stages differ by more than chance.
     const msPerWrite = stage < 2 ? 0 : (ms - (this.#stageMs.get(store) ?? 0)) / (writes - earlierWrites);
     this.#stageMs.set(store, ms);
+    // Stages can only run one after another, so each starts at once, and branches fill the other threads.
     if (nextWrites !== undefined && msPerWrite * nextWrites <= STAGE_SHARE_MAX * this.#budgetMs)
-      plan(planStage(store, stage + 1), BRANCHES_BEFORE_STAGE[stage + 1], stage + 1);
+      plan(planStage(store, stage + 1), 0, stage + 1);
   }
 
   #offer(window: CrashWindow): void {
