@@ -37,7 +37,9 @@ export async function runHunt({ main, onProcesses }: HuntParts, options: HuntOpt
   const { from, seedsMax, tally, signal, keepGoing, endsAt = () => true } = options;
   const isFaultFree = main.scenario !== undefined && buildSeedSpec(from, main).schedule.length === 0;
   tally.needsFault = main.plan.faults.length > 0 && !isFaultFree;
-  tally.aims = findScenario(main.scenario)?.aims?.filter(({ onlyIn = main.kind }) => onlyIn === main.kind) ?? [];
+  tally.aims = (findScenario(main.scenario)?.aims ?? []).filter(
+    ({ onlyIn = main.kind, onlyAs = main.scenario }) => onlyIn === main.kind && onlyAs === main.scenario,
+  );
   if (tally.gaveUp) return;
   if (!keepGoing && [...tally.finds.keys()].some(endsAt)) {
     await runPart(main, { from, seedsMax: Math.min(seedsMax ?? Infinity, SEEDS_AFTER_FIND_MAX) }, 1, options);

@@ -21,6 +21,8 @@ export interface Aim {
   readonly what: string;
   /** Default: in every kind of world. */
   readonly onlyIn?: WorldKind;
+  /** Default: under each of the scenario's names. */
+  readonly onlyAs?: string;
   isMet(evidence: Evidence): boolean;
 }
 

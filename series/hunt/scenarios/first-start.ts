@@ -9,12 +9,13 @@ import { namedSystem } from '../../../trial/spec/definitions.ts';
 import { CRASH_LOAD, crashSeries, drawCrash } from '../crashes/series.ts';
 import { drawSpec, listFaults } from '../draw/spec.ts';
 import type { Hunt } from '../hunt.ts';
+import { CRASH_AT_SITE } from './aims.ts';
 import type { Scenario } from './scenario.ts';
 import { mayWaitForSites } from './scenario.ts';
 
-/** A trial crashes the first start after so many successive calls, and the next turn goes on from there. */
+/** Each trial crashes after so many first calls, since a small store makes no more, and after as many later ones. */
 const CALLS_PER_TRIAL = 12;
-const TURNS = 8;
+const TURNS = 7;
 const AFTER_ALL_CALLS = 1_000_000;
 
 const listCrashKinds = (hunt: Hunt): Fault[] => listFaults(hunt).filter(crashesAbruptly);
@@ -23,6 +24,7 @@ export const firstStart: Scenario = {
   name: 'first-start',
   happens: 'a single node is crashed after each change of a file in its very first start, and must then start again',
   finds: 'a setup that is not safe in a crash, or never synced',
+  aims: [CRASH_AT_SITE],
   needs: 'one simulated server without `prepare`, kills or power cuts, and no --time',
   suits: (hunt) => mayWaitForSites(hunt) && namedSystem(hunt.target).setsItselfUp === true,
   draw: (turn) =>
@@ -38,8 +40,9 @@ export const firstStart: Scenario = {
             count,
             limitNs: 60 * SECOND,
           });
-        const first = 1 + (turn.number % TURNS) * CALLS_PER_TRIAL;
-        const counts = Array.from({ length: CALLS_PER_TRIAL }, (_, offset) => first + offset);
+        const counts = [0, 1 + (turn.number % TURNS)].flatMap((batch) =>
+          Array.from({ length: CALLS_PER_TRIAL }, (_, offset) => batch * CALLS_PER_TRIAL + offset + 1),
+        );
         const series = crashSeries({ crashes: 3, choose: 'frequent', waitMs: 1000 })(context);
         const schedule = [
           ...counts.flatMap((count) => kinds.map((kind) => crashAfter(kind, count))),

@@ -53,6 +53,12 @@ it.each<Hunt>([cluster, single, onProcesses, createHostedHunt({}, [], 1000)])(
   },
 );
 
+it.each([1, 2, 3, 4])('seed %i asks for compactions if they are named', (seed) =>
+  expect(buildSeedSpec(seed, { ...single, scenario: 'compactions' }).schedule.map(({ kind }) => kind)).toContain(
+    'compact',
+  ),
+);
+
 it('a seed draws the same trial if its scenario is named', () => {
   for (let seed = 1; seed <= 6; seed++) {
     const spec = buildSeedSpec(seed, cluster);
