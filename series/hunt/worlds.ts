@@ -89,8 +89,8 @@ export async function planHuntParts(target: HuntTarget, runner: Runner, options:
     throw new InputError(`--scenario: "${name}" ${problem}; these do: ${names}`);
   }
   return {
-    main: { ...first, scenario: name },
-    ...(second && { onProcesses: { ...second, scenario: name } }),
+    main: { ...first, scenario: options.scenario },
+    ...(second && { onProcesses: { ...second, scenario: options.scenario } }),
     ...(unsimulated !== undefined && { unsimulated }),
   };
 }

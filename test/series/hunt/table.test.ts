@@ -74,6 +74,11 @@ it.each([
   await expect(planHuntParts({ ...(faults && { faults }) }, {} as Runner, options)).rejects.toThrow(says);
 });
 
+it('a hunt keeps the name that it was given, on which its aims depend', async () => {
+  const options = { scenario: 'compactions', bugs: [], tally: new Tally() };
+  expect((await planHuntParts({}, {} as Runner, options)).main.scenario).toBe('compactions');
+});
+
 describe('a hunt of simulated servers', () => {
   it.each([1, 2, 10, 13, 1000, 987_654])(
     'from seed %i has every fault of a cluster in its first twelve seeds',
