@@ -18,11 +18,11 @@ import { isSameFailure } from '../identity/compare.ts';
 import { planTries } from '../repro/certainty.ts';
 import type { Failure } from './failure.ts';
 import { codeSchema, describeNamedFailure, signatureOf, withFingerprint } from './failure.ts';
-import type { Listing } from './list.ts';
+import type { ListedFailure, Listing } from './list.ts';
 import { FailureList } from './list.ts';
 import type { FailureSource } from './source.ts';
 import { findOwner, withRecordedOwner } from './source.ts';
-import { readListedRate, readTrialFailure, saveTrialFailure } from './stored.ts';
+import { readListedRate, readMeasuredRate, readTrialFailure, saveTrialFailure } from './stored.ts';
 import { followsFailedCommit, hasFailedOn, readTestedCode } from './tested-code.ts';
 
 export function updateFailureList(
@@ -94,14 +94,32 @@ function listFailuresOfNights(database: ResultsDatabase): void {
 }
 
 /**
+ * A rate holds only for its own trial. So a trial of an open failure becomes its example, if that was measured less.
+ * Returns the failure.
+ */
+export function preferMeasuredTrial(database: ResultsDatabase, trial: TrialRow): ListedFailure | undefined {
+  const list = new FailureList(database);
+  const failure = readTrialFailure(database, trial);
+  const listed = list.findOwned(failure?.fingerprint.id);
+  const [owner] = listed?.owners ?? [];
+  if (!failure || !listed || !owner || listed.closed) return undefined;
+  const rate = readMeasuredRate(database, trial, failure.rate);
+  if (!rate?.same || rate.tries <= (readListedRate(database, listed)?.tries ?? 0)) return listed;
+  const { id, provenance, startedAt: at } = trial;
+  const sighting = { failure: { ...failure, rate }, spec: trial.spec as CompleteSpec, trial: id, provenance, at };
+  return list.add(sighting, { ownerOf: () => owner })[0]?.listed;
+}
+
+/**
  * Closes the failure whose example has become clean on later code of its store, if its rate is measured and the tries
  * were enough for that. Returns its id if it stays open.
  */
 export function closeAfterRepro(database: ResultsDatabase, trial: TrialRow, spec: CompleteSpec, cleanRuns: number) {
   const list = new FailureList(database);
   const code = readTestedCode();
+  const own = preferMeasuredTrial(database, trial);
   const listed = list.list().find((one) => one.trial === trial.id && one.owners.length > 0 && !one.closed);
-  if (listed === undefined) return null;
+  if (listed === undefined) return own?.id ?? null;
   const rate = readListedRate(database, listed);
   const isSameStore = spec.system === listed.subject.system && spec.options?.node === listed.subject.options?.node;
   if (!isSameStore || !followsFailedCommit(listed) || hasFailedOn(listed, code)) return listed.id;

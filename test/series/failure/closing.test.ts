@@ -191,7 +191,15 @@ describe('clean runs of repro', () => {
     saveTrialFailure(store, trial.id, failure);
     see(failure, source, { trial: trial.id, spec });
     saveReproCount(store.directory, trial.id, { at: 1, commit: null, oracle: null, tries: 9, same: 9, other: 0 });
-    return { ...project, git, commit, close: (ran = spec) => closeAfterRepro(store, trial, ran, 30) };
+    /** Another trial of the same failure, which has failed in so many reruns. */
+    const seeAgain = async (same: number) => {
+      const other = store.getTrial((await storeScriptedTrial({ ...spec, seed: 2 }, 'wrong', { store })).stored.id);
+      saveTrialFailure(store, other.id, failure);
+      see(failure, source, { trial: other.id, spec });
+      saveReproCount(store.directory, other.id, { at: 1, commit: null, oracle: null, tries: same, same, other: 0 });
+      return () => closeAfterRepro(store, other, spec, 30);
+    };
+    return { ...project, git, commit, seeAgain, close: (ran = spec) => closeAfterRepro(store, trial, ran, 30) };
   }
 
   it('close the failure that was measured, and not the one beside it', async () => {
@@ -200,6 +208,17 @@ describe('clean runs of repro', () => {
     close();
     close();
     expect(listStates()).toEqual({ [stale.id]: 'closed', [crash.id]: 'open' });
+  });
+
+  it.each([
+    [10, 'closed', null],
+    [2, 'open', stale.id],
+  ])('of another of its trials, measured in %i runs, leave the failure %s', async (same, state, named) => {
+    const { commit, seeAgain, listStates } = await failOnCommit();
+    const close = await seeAgain(same);
+    commit('fix');
+    expect(close()).toBe(named);
+    expect(listStates()).toEqual({ [stale.id]: state, [crash.id]: 'open' });
   });
 
   it('close nothing on a commit from before the bug', async () => {
