@@ -57,7 +57,7 @@ export async function completeStoredRate(
   const onTry = (added: FailureRate): void => {
     const { same, tries } = sumRates([before, added]);
     onProgress(
-      `${STAGE}: ${same} of ${pluralize(tries, 'replay')} failed; it stops at ${failures} failures or ${runs} replays`,
+      `${STAGE}: ${tries === 0 ? '' : `${same} of ${pluralize(tries, 'replay')} failed; `}it stops at ${failures} failures or ${runs} replays`,
       STAGE,
     );
   };

@@ -207,8 +207,8 @@ function explainFurtherRuns(tries: number, { onProgress, onNotice }: ReproduceOp
     if (!isExplained && stage !== ('the recorded trial' satisfies RerunStage)) {
       isExplained = true;
       onNotice?.(
-        'the recorded trial did not show the failure, but changed code gives a seed other events. ' +
-          `So nearby seeds follow, for ${tries} replays in all, and a short hunt if they miss the failure's code. ` +
+        'the recorded trial did not show the failure, but on changed code that can be chance. ' +
+          `Other seeds follow, for ${tries} replays in all. If none reaches the code that failed, a short hunt follows. ` +
           'Ctrl-C prints the count so far.',
       );
     }
