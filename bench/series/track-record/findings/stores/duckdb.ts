@@ -14,4 +14,15 @@ export const DUCKDB_FINDINGS: readonly FindingRow[] = [
       pattern: /\ncut .*\n.*WAL checkpoint iteration does not match/,
     },
   },
+  {
+    name: 'duckdb-torn-block',
+    store,
+    finding: 'a power cut during a checkpoint corrupts the file',
+    symptom: { anomalies: ['crash'], message: /Corrupt database file: computed checksum/ },
+    byHand: {
+      command: ['node', 'by-hand-torn-block.mjs'],
+      needs: ['strace'],
+      pattern: /all pages: \[.*\none page: .*Corrupt database file: computed checksum/,
+    },
+  },
 ];
