@@ -10,6 +10,7 @@ import { FORMAT as FORMAT_7_MORE } from './format-7-more/commands.ts';
 import { FORMAT as FORMAT_8 } from './format-8/commands.ts';
 import { FORMAT as FORMAT_8_MORE } from './format-8-more/commands.ts';
 import { FORMAT as FORMAT_9 } from './format-9/commands.ts';
+import { FORMAT as FORMAT_10 } from './format-10/commands.ts';
 
 export const FORMATS = {
   FORMAT_1,
@@ -24,4 +25,5 @@ export const FORMATS = {
   FORMAT_8,
   FORMAT_8_MORE,
   FORMAT_9,
+  FORMAT_10,
 };
