@@ -106,7 +106,7 @@ export function preferMeasuredTrial(database: ResultsDatabase, trial: TrialRow):
   const rate = readMeasuredRate(database, trial, failure.rate);
   if (!rate?.same || rate.tries <= (readListedRate(database, listed)?.tries ?? 0)) return listed;
   const { id, provenance, startedAt: at } = trial;
-  const sighting = { failure: { ...failure, rate }, spec: trial.spec as CompleteSpec, trial: id, provenance, at };
+  const sighting = { failure: { ...failure, rate }, spec: trial.spec, trial: id, provenance, at };
   return list.add(sighting, { ownerOf: () => owner })[0]?.listed;
 }
 
