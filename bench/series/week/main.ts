@@ -16,6 +16,9 @@ const QUORUM = fileURLToPath(new URL('quorum', import.meta.url));
 
 const countStarts = (node: string, log: string): number => log.split(`${node} starts with`).length - 1;
 
+const testLittle = (config: string): string =>
+  config.replace('share: 0.5', 'share: 0').replace('rate: 150', 'rate: 150, seeds: 1');
+
 const folder = mkdtempSync(join(tmpdir(), 'ordeal-week-'));
 cpSync(QUORUM, join(folder, 'project'), { recursive: true, filter: (file) => !file.endsWith('.patch') });
 console.log(folder);
@@ -28,9 +31,8 @@ const problems = playWeek({
     { date: '2026-12-23', bugs: ['bug1'], budget: '55s' },
     { date: '2026-12-24', bugs: ['bug1', 'bug2'], budget: '70s' },
     { date: '2026-12-25', bugs: ['bug2'], budget: '100s' },
-    { date: '2026-12-26', bugs: [], budget: '130s' },
-    // On a busy machine, the replays that close both failures take two nights.
-    { date: '2026-12-27', bugs: [], budget: '100s' },
+    // A rare failure takes up to 100 clean replays. This night ends soon after them.
+    { date: '2026-12-26', bugs: [], budget: '30m', changeConfig: testLittle },
   ],
   bisected: 'bug1',
   setBug: (project, bug, isPresent) =>

@@ -18,6 +18,7 @@ export interface Day {
   /** The bugs that are in the code that night. */
   readonly bugs: readonly string[];
   readonly budget: string;
+  readonly changeConfig?: (text: string) => string;
 }
 
 export interface Week {
@@ -107,7 +108,7 @@ function commitDay({ folder, setBug }: Week, { bugs }: Day, yesterday: Day | und
   commit('Other work');
 }
 
-function runNightly(folder: string, { date, budget }: Day, yesterday: Day | undefined): NightlyOutput {
+function runNightly(folder: string, { date, budget, changeConfig }: Day, yesterday: Day | undefined): NightlyOutput {
   const cwd = join(folder, date);
   git(folder, 'clone', 'project', date);
   if (yesterday !== undefined) {
@@ -115,6 +116,8 @@ function runNightly(folder: string, { date, budget }: Day, yesterday: Day | unde
     const filter = (file: string): boolean => file === cache || basename(file).startsWith(DATABASE_FILE);
     cpSync(cache, join(cwd, 'ordeal-data'), { recursive: true, filter });
   }
+  const config = join(cwd, 'ordeal.yaml');
+  if (changeConfig) writeFileSync(config, changeConfig(readFileSync(config, 'utf8')));
   const args = [COMMAND, 'nightly', '--seed-of', date, '--budget', budget, '--json', '--quiet'];
   const { stdout, stderr } = spawnSync(process.execPath, args, { cwd, encoding: 'utf8' });
   if (!stdout.includes('"failures"')) throw new Error(`the nightly run of ${date} has no result: ${stderr}`);
