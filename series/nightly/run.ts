@@ -20,6 +20,7 @@ import { Budget, HUNG_AFTER_MS, isOptional } from './budget.ts';
 import type { WorkloadDiscovery } from './discover-workloads.ts';
 import { buildDiscoveryItem, keepDiscoveryFinds, listDiscoveryFailures } from './execute/discovery-finds.ts';
 import { runPlanItem } from './execute/run-item.ts';
+import { compareByRate } from './failures/closing.ts';
 import { createNightlySource, type FailureMemory, NO_MEMORY, rememberReplay } from './failures/memory.ts';
 import { buildMissedFaultItems } from './failures/missed-faults.ts';
 import { buildCarriedItem, carryOpenFailures, exportCarriedItems } from './failures/open-failures.ts';
@@ -300,7 +301,7 @@ async function runReplays(
     if (source.expected?.has(failure.id)) return TURNS.expected;
     return hasFailedOn(failure, code) ? TURNS.unfixed : TURNS.mayClose;
   };
-  const open = options.open.toSorted((a, b) => turnOf(a) - turnOf(b));
+  const open = options.open.toSorted((a, b) => turnOf(a) - turnOf(b) || compareByRate(a, b));
   for (const [index, failure] of open.entries()) {
     const turn = turnOf(failure);
     const sharers = open.slice(index).filter((other) => turnOf(other) === turn).length;

@@ -12,6 +12,7 @@ import { stateOf } from '../../../series/failure/list.ts';
 import { readTrialFailure, saveTrialFailure } from '../../../series/failure/stored.ts';
 import { readTestedCode } from '../../../series/failure/tested-code.ts';
 import { closeAfterRepro, listTrial } from '../../../series/failure/update-list.ts';
+import { compareByRate } from '../../../series/nightly/failures/closing.ts';
 import { claimOpenFailures, createNightlySource, rememberReplay } from '../../../series/nightly/failures/memory.ts';
 import { carryUnreplayedFailures } from '../../../series/nightly/failures/open-failures.ts';
 import { importViolations } from '../../../series/nightly/merge.ts';
@@ -168,6 +169,12 @@ describe('of two bugs in one trial', () => {
       [crash.id, undefined],
     ]);
   });
+});
+
+it('replays an unmeasured failure last, so that it gets the time that the others leave', () => {
+  const [frequent, rare, clean] = [9, 1, 0].map((same) => ({ rate: { same, tries: 9 } }));
+  const order = [{}, clean, rare, frequent].map((failure) => ({ ...failure })).sort(compareByRate);
+  expect(order).toEqual([frequent, rare, {}, clean]);
 });
 
 describe('clean runs of repro', () => {
