@@ -20,6 +20,28 @@ export const LADYBUG_FINDINGS: readonly FindingRow[] = [
     },
   },
   {
+    name: 'ladybug-second-checkpoint',
+    store,
+    finding: 'with a reader open, a kill during a second checkpoint loses commits',
+    symptom: { anomalies: ['crash'], message: /kv already exists in catalog/ },
+    byHand: {
+      command: ['node', 'by-hand-reader.mjs'],
+      needs: ['strace'],
+      pattern: /old table, with a reader:\n( +ok: .*\n)* +ok: .*'b'.*\n +rows: a\n/,
+    },
+  },
+  {
+    name: 'ladybug-marker',
+    store,
+    finding: 'with a reader open, a kill at the end of a checkpoint keeps it from opening',
+    symptom: { anomalies: ['crash'], message: /Cannot recover checkpoint WAL/ },
+    byHand: {
+      command: ['node', 'by-hand-reader.mjs'],
+      needs: ['strace'],
+      pattern: /marker, with a reader:\n( +ok: .*\n)* +error: .*missing with no pinned-checkpoint marker/,
+    },
+  },
+  {
     name: 'ladybug-begin',
     store,
     finding: 'a query after a refused BEGIN TRANSACTION crashes the process',

@@ -81,4 +81,11 @@ export const STOOLAP_FINDINGS: readonly FindingRow[] = [
       pattern: /without a checkpoint: 0 .*\nafter a checkpoint: [1-9]/,
     },
   },
+  {
+    name: 'stoolap-reused-id',
+    store,
+    finding: 'a failed transaction takes effect after two crashes',
+    symptom: { anomalies: ['aborted-read'] },
+    byHand: { command: ['node', 'by-hand-reused-id.mjs'], pattern: /the commit fails: .*\n(.*\n)*.*2 refused/ },
+  },
 ];
