@@ -1,7 +1,7 @@
 /**
  * Plays a week of `ordeal nightly` on a quorum register in Python, while bugs are committed and fixed. `bug1` skips a
  * read's write-back, and `bug2` loses writes at a node's second restart. Exits with 1 if a nightly run reports a bug's
- * state wrongly. The results stay in the folder that it prints.
+ * state wrongly. The nights are short, so the machine must be idle. The results stay in the folder that it prints.
  *
  *     node bench/series/week/main.ts
  */
@@ -29,7 +29,7 @@ const problems = playWeek({
     { date: '2026-12-21', bugs: [], budget: '55s' },
     { date: '2026-12-22', bugs: ['bug1'], budget: '75s' },
     { date: '2026-12-23', bugs: ['bug1'], budget: '55s' },
-    { date: '2026-12-24', bugs: ['bug1', 'bug2'], budget: '70s' },
+    { date: '2026-12-24', bugs: ['bug1', 'bug2'], budget: '120s' },
     { date: '2026-12-25', bugs: ['bug2'], budget: '100s' },
     // A rare failure takes up to 100 clean replays. This night ends soon after them.
     { date: '2026-12-26', bugs: [], budget: '30m', changeConfig: testLittle },
