@@ -54,6 +54,8 @@ export interface Recurrence {
   readonly recorded: RepeatResult;
   /** How many of the planned tries were conclusive. Zero if any run failed. */
   readonly cleanTries: number;
+  /** The tries missed a crash site of the failure, so a hunt ran that code. */
+  readonly hasHunted: boolean;
   /** Holds all runs. */
   readonly tally: Tally;
 }
@@ -89,16 +91,16 @@ export async function decideRecurrence(failure: RecordedFailure, options: Recurr
   const [stage = 'the recorded trial'] = [...stages].find(([, { trials }]) => run && trials.includes(run)) ?? [];
   const decisiveRun = await storeDecisiveRun(run, runs, options);
   const hasFailed = finds.length > 0 || tally.doubts.length > 0;
-  const details = { isClean, decisiveRun, stage, recorded, tally, cleanTries: hasFailed ? 0 : cleanTries };
+  const hasHunted = stages.has(SITE_HUNT) && cleanTries < reruns.cleanTries;
+  const details = { isClean, decisiveRun, stage, recorded, tally, hasHunted, cleanTries: hasFailed ? 0 : cleanTries };
 
   if (recurring) return { ...details, answer: 'recurs', outcome: 'violation', why: recurring.summary };
   if (isClean && options.isCodeUnchanged)
     return { ...details, answer: 'undecided', outcome: 'unknown', why: UNCHANGED_CODE };
   if (isClean) {
-    const certainty =
-      stages.has(SITE_HUNT) && cleanTries < reruns.cleanTries
-        ? `replays missed a crash site of the failure, but ${SITE_HUNT} ran that code, and found nothing`
-        : describeCertainty(failure.rate, cleanTries + (options.cleanBefore ?? 0));
+    const certainty = hasHunted
+      ? `replays missed a crash site of the failure, but ${SITE_HUNT} ran that code, and found nothing`
+      : describeCertainty(failure.rate, cleanTries + (options.cleanBefore ?? 0));
     const refused = runs.find(({ areShapesRefused }) => areShapesRefused)?.refusedShapes;
     const why = [
       certainty,

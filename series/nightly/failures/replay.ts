@@ -123,9 +123,8 @@ async function replayExample(
   };
   const startedAt = performance.now();
   const timeUp = abortAfter(context.limitMs, context.signal);
-  const { answer, outcome, isClean, why, decisiveRun, stage, tally, cleanTries, recorded } = await decideRecurrence(
-    failure,
-    {
+  const { answer, outcome, isClean, why, decisiveRun, stage, tally, cleanTries, hasHunted, recorded } =
+    await decideRecurrence(failure, {
       ...plan,
       runner,
       budgetMs,
@@ -136,8 +135,7 @@ async function replayExample(
       signal: timeUp,
       isCodeUnchanged: isFailedCode,
       onProgress: (text) => context.onProgress(text),
-    },
-  );
+    });
   if (decisiveRun !== undefined && isFailure(decisiveRun)) {
     const isViolation = listed.fingerprint.outcome === 'violation';
     // Ids hash the store's name, and the symptom of a crash has the names of its files.
@@ -191,7 +189,9 @@ async function replayExample(
   }
   if (decisiveRun?.stored !== undefined) discardTrials(database, [decisiveRun.stored.id]);
   if (answer === 'gone') {
-    const sentence = pluralize(cleanBefore + cleanTries, 'clean replay');
+    const sentence = hasHunted
+      ? 'clean replays, and a hunt through the code that they missed'
+      : pluralize(cleanBefore + cleanTries, 'clean replay');
     const closed = { fingerprint: listed.fingerprint, lastSeen: formatUtcDate(listed.lastSeenAt) };
     return { replay: { ...common, isGone: true, cleanRuns: cleanTries, closed, sentence }, results: [] };
   }
