@@ -199,7 +199,10 @@ async function runStages(failure: RecordedFailure, options: RecurrenceOptions & 
   return { ...result, isEnough, cleanTries: result.cleanTries + (isEnough && shortfall > 0 ? needed : 0) };
 }
 
-/** Counts only the tries that reached the failure's crash sites. If nothing else is missing, it hunts for the rest. */
+/**
+ * Once nothing else is missing, it hunts for the failure's crash sites, as if the tries of earlier nights had all
+ * missed them. Until then, tries that miss them count too, or a failure that needs several nights could never close.
+ */
 async function requireCrashSites(
   failure: RecordedFailure,
   { stages, cleanTries, isEnough }: Awaited<ReturnType<typeof runStages>>,
@@ -217,9 +220,9 @@ async function requireCrashSites(
     signal?.aborted || tally.brokenOrUnknown.length > 0 || withoutIgnored(tally.finds.keys(), failure).length > 0;
   const hunt = new SiteHunt(failure, [...stages.values()].flatMap(({ trials }) => trials).filter(isConclusive));
   const reachingTries = Math.min(cleanTries, hunt.fewestVisits);
-  if (!isEnough || isOver()) return { cleanTries: reachingTries, untestedCode: null };
+  if (!isEnough || isOver()) return { cleanTries, untestedCode: null };
   const trials: TrialSummary[] = [];
-  const untestedCode = await hunt.findUntestedCode(cleanTries, async (spec) => {
+  const untestedCode = await hunt.findUntestedCode(cleanTries + (options.cleanBefore ?? 0), async (spec) => {
     if (isOver()) return null;
     stages.set(SITE_HUNT, { trials });
     options.onProgress?.(`${SITE_HUNT}: trial ${trials.length + 1}`, SITE_HUNT);
@@ -227,5 +230,5 @@ async function requireCrashSites(
     trials.push(...result.trials);
     return isOver() ? null : (result.trials.find(isConclusive) ?? null);
   });
-  return { cleanTries: reachingTries, untestedCode };
+  return { cleanTries: signal?.aborted ? cleanTries : reachingTries, untestedCode };
 }

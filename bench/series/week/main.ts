@@ -32,7 +32,7 @@ const problems = playWeek({
     { date: '2026-12-24', bugs: ['bug1', 'bug2'], budget: '120s' },
     { date: '2026-12-25', bugs: ['bug2'], budget: '100s' },
     // A rare failure takes about 100 clean replays. This night ends soon after them.
-    { date: '2026-12-26', bugs: [], budget: '1h', changeConfig: testLittle },
+    { date: '2026-12-26', bugs: [], budget: '2h', changeConfig: testLittle },
   ],
   bisected: 'bug1',
   setBug: (project, bug, isPresent) =>

@@ -2,7 +2,7 @@ import { describe, expect, it } from 'vitest';
 import type { SeenSites } from '../../../history/schemas/seen-sites.ts';
 import { crashPointOf } from '../../../nemesis/crash-point.ts';
 import type { Reached } from '../../../series/observed/reached.ts';
-import { decideRecurrence } from '../../../series/repro/recurrence.ts';
+import { decideRecurrence, type RecurrenceOptions } from '../../../series/repro/recurrence.ts';
 import { listSeen } from '../../../series/repro/sites/successors.ts';
 import type { CompleteSpec } from '../../../trial/spec/schema.ts';
 import { parseSpec } from '../../../trial/spec/spec.ts';
@@ -29,6 +29,7 @@ async function decide(
   sitesOf: (spec: CompleteSpec) => SeenSites,
   flawedSite?: string,
   violation: 'linearizability' | 'crash' = 'linearizability',
+  options: Partial<RecurrenceOptions> = {},
 ) {
   const oracle = { violation, invariant: null };
   const point = { sites: [reached?.crashes[0]?.site ?? SITE], when: 'before' };
@@ -44,11 +45,27 @@ async function decide(
     const hasFailed = crashes.some(({ site }) => site === flawedSite);
     return { reached: { crashes, seen }, ...(hasFailed ? { outcome: 'violation', oracle } : { outcome: 'pass' }) };
   });
-  return decideRecurrence({ spec, oracle, reached }, { runner, tries: 3 });
+  return decideRecurrence({ spec, oracle, reached }, { runner, tries: 3, ...options });
 }
 
 it('reruns that reach the site need no hunt', async () => {
   expect(await decide(crashedAt(SITE), () => RECORDED)).toMatchObject({ answer: 'gone', tally: { trials: 3 } });
+});
+
+it('reruns that miss the site add up over nights, and the last night hunts for it', async () => {
+  const timeUp = new AbortController();
+  let runs = 0;
+  const untilTimeIsUp = (): SeenSites => {
+    if (++runs === 20) timeUp.abort();
+    return RENAMED;
+  };
+  const flaw = 'rename image';
+  const first = await decide(crashedAt(SITE), untilTimeIsUp, flaw, undefined, { tries: 100, signal: timeUp.signal });
+  expect(first.answer).toBe('undecided');
+  expect(first.cleanTries).toBeGreaterThan(10);
+  const last = (site?: string) =>
+    decide(crashedAt(SITE), () => RENAMED, site, undefined, { tries: 100, cleanBefore: 99 });
+  expect([(await last(flaw)).answer, (await last()).answer]).toEqual(['recurs', 'gone']);
 });
 
 it.each([...RENAMED.other, undefined])(
