@@ -149,12 +149,14 @@ static bool is_armed_for(enum crash_side side, enum crash_call call) {
 bool check_file_crash_point(struct thread *thread, enum crash_side side, enum crash_call call, const char *path) {
   // The AIO requests that outlast their process do not count.
   if (thread->process->has_ended) return false;
+  const char *shown = call == CRASH_AT_SYNC ? name_synced_file(path, thread->disk_inode) : path;
   if (side == CRASH_BEFORE) {
     name_file_site(call, path, current_site);
-    report_site();
+    // The sync of a deleted file saves nothing, and would pass for that of the folder.
+    if (shown != path) *current_site = 0;
+    else report_site();
   }
-  if (!is_armed_for(side, call)) return false;
-  return count_call(thread, call == CRASH_AT_SYNC ? name_synced_file(path, thread->disk_inode) : path, 0);
+  return is_armed_for(side, call) && count_call(thread, shown, 0);
 }
 
 /* What a node sends to itself does not count. */

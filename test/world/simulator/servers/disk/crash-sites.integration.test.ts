@@ -52,6 +52,14 @@ describe.skipIf(lacks('python3') || (await lacksPtrace()))('a crash site', () =>
     }
   });
 
+  it('is never the sync of a deleted file, which would pass for that of the folder', async () => {
+    const machine = await createMachine();
+    machine.run("f = opened('log'); unlink('log')");
+    const sites = watchSites(machine);
+    machine.run("write(f, b'1'); fsync(f); sync_folder()");
+    expect(sites).toEqual(['sync . after remove log']);
+  });
+
   it('counts as new only if the node has not reached it before the fault', async () => {
     const machine = await createMachine();
     machine.run("log = opened('log'); write(log, b'1'); write(log, b'2')");
