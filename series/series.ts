@@ -37,6 +37,8 @@ export interface FollowUp {
   readonly backlog: number;
   /** The series ends once this is false. */
   readonly wantsMore: boolean;
+  /** Does only what cannot wait: it puts new failures into the list, so that a kill does not lose them. */
+  listNew(): void;
   catchUp(): Promise<void>;
 }
 

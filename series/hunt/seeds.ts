@@ -115,7 +115,8 @@ const postponeWhileUrgent = (followUp: FollowUp, search: Search): FollowUp => ({
   get wantsMore() {
     return followUp.wantsMore;
   },
-  catchUp: async () => (search.isUrgent ? undefined : followUp.catchUp()),
+  listNew: () => followUp.listNew(),
+  catchUp: async () => (search.isUrgent ? followUp.listNew() : followUp.catchUp()),
 });
 
 /**

@@ -56,6 +56,7 @@ export class FindKeeper implements FollowUp {
   /** The ids of the finds that were listed as they came. */
   readonly #seenIds = new Set<string | undefined>();
   readonly #problems = new Map<TrialSummary, Find>();
+  readonly #waiting: { readonly run: TrialSummary; readonly listed: Find | undefined }[] = [];
   #queued = 0;
   #done = 0;
   #work = Promise.resolve();
@@ -74,15 +75,22 @@ export class FindKeeper implements FollowUp {
     return this.#options.wantsMore?.() ?? true;
   }
 
-  /** Keeps the finds that the tally has gained, one after another. */
-  catchUp(): Promise<void> {
+  listNew(): void {
     for (const crash of listUndecidedCrashes(this.#options.tally)) this.#reportProblem(crash);
-    for (; this.#queued < this.#options.tally.finds.size; this.#queued++) {
+    while (this.#queued + this.#waiting.length < this.#options.tally.finds.size) {
       const run: TrialSummary = this.#unread.next().value;
       // An earlier find may keep this one waiting for minutes.
       const isFirst = this.wantsMore && !this.#seenIds.has(run.fingerprint?.id) && this.#looksNew(run);
       if (isFirst) this.#seenIds.add(run.fingerprint?.id);
-      const listed = isFirst ? reportFind(this.#describe(run), this.#options) : undefined;
+      this.#waiting.push({ run, listed: isFirst ? reportFind(this.#describe(run), this.#options) : undefined });
+    }
+  }
+
+  /** Keeps the finds that the tally has gained, one after another. */
+  catchUp(): Promise<void> {
+    this.listNew();
+    for (const { run, listed } of this.#waiting.splice(0)) {
+      this.#queued++;
       this.#work = this.#work.then(() => this.#keep(run, listed)).finally(() => this.#done++);
     }
     return this.#work;

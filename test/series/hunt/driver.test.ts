@@ -112,7 +112,7 @@ it.each<{
   },
   {
     name: 'ends once its keeper has enough',
-    options: { keepGoing: true, followUp: { backlog: 0, wantsMore: false, catchUp: async () => {} } },
+    options: { keepGoing: true, followUp: { backlog: 0, wantsMore: false, listNew() {}, catchUp: async () => {} } },
     trials: 0,
     onProcesses: 0,
   },

@@ -1,4 +1,4 @@
-import { expect, it } from 'vitest';
+import { beforeEach, expect, it, vi } from 'vitest';
 import { because } from '../../../history/reasons/reason.ts';
 import { withScratchDatabase } from '../../../series/executors/stored-run.ts';
 import { runHunt } from '../../../series/hunt/driver.ts';
@@ -14,6 +14,12 @@ import { storeScriptedTrial } from '../scripted-trial.ts';
 import { buildSummary, scriptRunner } from '../summaries.ts';
 
 const LOST = 'linearizability: write-lost';
+
+// On a busy machine, real time would use up the seconds that are left for storing.
+beforeEach(() => {
+  vi.useFakeTimers({ toFake: ['performance'] });
+  return () => void vi.useRealTimers();
+});
 
 /** Hunts one seed for each find. No time is left for experiments, and each recording has the trace "same". */
 function huntAndKeep(finds: Partial<TrialSummary>[], interruptsAt = Infinity) {
@@ -61,6 +67,17 @@ it('stores the first find of each group when it appears, and counts the others',
     ],
     errors: [],
   });
+});
+
+it('lists a find whose recording has to wait', () => {
+  const { store, list } = openList();
+  const tally = new HuntTally();
+  const parts = { main: createHostedHunt({ workload: 'register' }, [], 100) };
+  const options = { tally, parts, store, source: expecting(), signal: new AbortController().signal, endsAt: 0 };
+  const keeper = new FindKeeper({ ...options, runner: scriptRunner(() => buildSummary('pass')) });
+  tally.add(buildSummary('violation', { symptoms: [parseIdentity(LOST)] }));
+  keeper.listNew();
+  expect({ listed: list.list().length, backlog: keeper.backlog }).toEqual({ listed: 1, backlog: 0 });
 });
 
 it('lists a crash that left its trial undecided while the hunt still runs', async () => {
