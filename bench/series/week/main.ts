@@ -35,7 +35,6 @@ const problems = playWeek({
     { date: '2026-12-26', bugs: [], budget: '2h', changeConfig: testLittle },
   ],
   bisected: 'bug1',
-  showsInSeveralWays: 'bug2',
   setBug: (project, bug, isPresent) =>
     git(project, 'apply', ...(isPresent ? [] : ['-R']), join(QUORUM, `${bug}.patch`)),
   canCause: (bug, log) => bug === 'bug1' || ['n1', 'n2', 'n3'].some((node) => countStarts(node, log) >= 3),

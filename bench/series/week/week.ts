@@ -31,11 +31,6 @@ export interface Week {
   setBug(project: string, bug: string, isPresent: boolean): void;
   /** Whether a bug can have caused the failure with this log. Otherwise an older bug could pass for it. */
   canCause?(bug: string, log: string): boolean;
-  /**
-   * A bug whose further symptoms may be failures of their own. A short night measures no rate for them, so they may
-   * stay open after the fix, but must not fail again.
-   */
-  readonly showsInSeveralWays?: string;
   print(line: string): void;
 }
 
@@ -63,7 +58,6 @@ export function playWeek(week: Week): string[] {
   /** The id of each bug's failure, and the night on which it was new. */
   const found = new Map<string, { id: string; date: string }>();
   const closed = new Set<string>();
-  const further: string[] = [];
   for (const [dayIndex, day] of days.entries()) {
     const { date, bugs } = day;
     commitDay(week, day, days[dayIndex - 1]);
@@ -71,9 +65,8 @@ export function playWeek(week: Week): string[] {
     for (const { id, title } of result.failures.filter((failure) => failure.new)) {
       const log = readFailureLog(join(folder, date, 'ordeal-nightly'), id);
       const bug = bugs.find((name) => !found.has(name) && (week.canCause?.(name, log) ?? true));
-      if (bug !== undefined) found.set(bug, { id, date });
-      else if (bugs.some((name) => name === week.showsInSeveralWays)) further.push(id);
-      else problems.push(`${date}: “${title}” is new, but no bug is`);
+      if (bug === undefined) problems.push(`${date}: “${title}” is new, but no bug is`);
+      else found.set(bug, { id, date });
     }
     const states = [...found]
       .filter(([bug]) => !closed.has(bug))
@@ -84,16 +77,11 @@ export function playWeek(week: Week): string[] {
       if (state === 'gone') closed.add(bug);
       if (!allowed.includes(state)) problems.push(`${date}: ${bug} is ${state}`);
     }
-    const openFurther = further.filter((id) => stateOf(id, result) === 'still open');
-    const isOpen = openFurther.length > 0 || states.some(([, state]) => state === 'still open');
+    const isOpen = states.some(([, state]) => state === 'still open');
     if (isOpen && result.outcome === 'pass') problems.push(`${date}: it passed with an open failure`);
     if (bugs.length === 0 && result.outcome !== (isOpen ? 'unknown' : 'pass'))
       problems.push(`${date}: correct code is ${result.outcome}`);
-    const summary = [
-      result.outcome,
-      ...states.map((state) => state.join(' ')),
-      ...openFurther.map((id) => `${id} still open`),
-    ];
+    const summary = [result.outcome, ...states.map((state) => state.join(' '))];
     print(`${date}, ${bugs.join(' and ') || 'correct'}: ${summary.join(', ')}`);
   }
   for (const bug of new Set(days.flatMap(({ bugs }) => bugs))) if (!found.has(bug)) problems.push(`${bug} was missed`);
