@@ -200,8 +200,8 @@ async function runStages(failure: RecordedFailure, options: RecurrenceOptions & 
 }
 
 /**
- * Once nothing else is missing, it hunts for the failure's crash sites, as if the tries of earlier nights had all
- * missed them. Until then, tries that miss them count too, or a failure that needs several nights could never close.
+ * Hunts for the failure's crash sites once there are enough tries. Until then, every clean try counts, so that tries
+ * add up over nights. The hunt therefore assumes that those of earlier nights all missed the sites.
  */
 async function requireCrashSites(
   failure: RecordedFailure,

@@ -66,6 +66,11 @@ it('reruns that miss the site add up over nights, and the last night hunts for i
   const last = (site?: string) =>
     decide(crashedAt(SITE), () => RENAMED, site, undefined, { tries: 100, cleanBefore: 99 });
   expect([(await last(flaw)).answer, (await last()).answer]).toEqual(['recurs', 'gone']);
+  const unreached = await decide(crashedAt(SITE), () => NO_CHECKPOINT, flaw, undefined, {
+    tries: 100,
+    cleanBefore: 99,
+  });
+  expect(unreached).toMatchObject({ answer: 'undecided', cleanTries: 0 });
 });
 
 it.each([...RENAMED.other, undefined])(
